@@ -1,10 +1,15 @@
 package io.mlog.services.text;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The JSON RPC has its own codec.
  */
 public final class JsonText {
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+
     private JsonText() {}
 
     /** The value on one line. */
@@ -26,104 +34,69 @@ public final class JsonText {
         return of(value, _ -> {});
     }
 
-    /** The same, which reports the length of each name and text before it appends it. */
+    /** The same, which reports the length of each part of the text before it appends that part. */
     public static String of(Object value, LongConsumer beforeText) {
-        StringBuilder out = new StringBuilder();
-        append(out, value, beforeText);
-        return out.toString();
+        StringWriter text =
+                new StringWriter() {
+                    @Override
+                    public void write(char[] chars, int offset, int length) {
+                        beforeText.accept(length);
+                        super.write(chars, offset, length);
+                    }
+                };
+        try {
+            JsonGenerator out = FACTORY.createGenerator(text);
+            write(out, value);
+            out.close();
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
+        }
+        return text.toString();
     }
 
-    private static void append(StringBuilder out, @Nullable Object value, LongConsumer beforeText) {
+    private static void write(JsonGenerator out, @Nullable Object value)
+            throws IOException, ReflectiveOperationException {
         switch (value) {
-            case null -> out.append("null");
-            case Map<?, ?> object -> appendObject(out, object, beforeText);
-            case List<?> array -> appendArray(out, array, beforeText);
-            case Optional<?> optional when optional.isPresent() ->
-                    append(out, optional.get(), beforeText);
-            case Optional<?> _ -> out.append("null");
-            case OptionalInt optional when optional.isPresent() -> out.append(optional.getAsInt());
-            case OptionalInt _ -> out.append("null");
-            case OptionalLong optional when optional.isPresent() ->
-                    out.append(optional.getAsLong());
-            case OptionalLong _ -> out.append("null");
-            case Number _, Boolean _ -> out.append(value);
-            case HostPort _, TopicId _ -> appendText(out, value.toString());
-            case Record record -> appendObject(out, components(record), beforeText);
-            default -> {
-                String text = value.toString();
-                beforeText.accept(maxQuotedLength(text));
-                appendText(out, text);
+            case null -> out.writeNull();
+            case Number _, Boolean _ -> out.writeObject(value);
+            case Optional<?> optional -> write(out, optional.orElse(null));
+            case OptionalInt optional ->
+                    write(out, optional.isPresent() ? optional.getAsInt() : null);
+            case OptionalLong optional ->
+                    write(out, optional.isPresent() ? optional.getAsLong() : null);
+            case List<?> array -> {
+                out.writeStartArray();
+                for (Object element : array) {
+                    write(out, element);
+                }
+                out.writeEndArray();
             }
-        }
-    }
-
-    private static Map<String, @Nullable Object> components(Record record) {
-        Map<String, @Nullable Object> components = new LinkedHashMap<>();
-        for (RecordComponent component : record.getClass().getRecordComponents()) {
-            try {
-                Method accessor = component.getAccessor();
-                accessor.setAccessible(true);
-                components.put(component.getName(), accessor.invoke(record));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("cannot read " + component, e);
+            case Map<?, ?> object -> {
+                out.writeStartObject();
+                for (Map.Entry<?, ?> entry : object.entrySet()) {
+                    out.writeFieldName(String.valueOf(entry.getKey()));
+                    write(out, entry.getValue());
+                }
+                out.writeEndObject();
             }
+            case HostPort _, TopicId _ -> out.writeString(value.toString());
+            case Record record -> {
+                out.writeStartObject();
+                for (RecordComponent component : record.getClass().getRecordComponents()) {
+                    Method accessor = component.getAccessor();
+                    accessor.setAccessible(true);
+                    out.writeFieldName(component.getName());
+                    write(out, accessor.invoke(record));
+                }
+                out.writeEndObject();
+            }
+            default -> out.writeString(value.toString());
         }
-        return components;
-    }
-
-    private static void appendObject(StringBuilder out, Map<?, ?> object, LongConsumer beforeText) {
-        out.append('{');
-        String between = "";
-        for (Map.Entry<?, ?> entry : object.entrySet()) {
-            out.append(between);
-            append(out, String.valueOf(entry.getKey()), beforeText);
-            out.append(':');
-            append(out, entry.getValue(), beforeText);
-            between = ",";
-        }
-        out.append('}');
-    }
-
-    private static void appendArray(StringBuilder out, List<?> array, LongConsumer beforeText) {
-        out.append('[');
-        String between = "";
-        for (Object element : array) {
-            out.append(between);
-            append(out, element, beforeText);
-            between = ",";
-        }
-        out.append(']');
-    }
-
-    private static long maxQuotedLength(String text) {
-        long length = 2;
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            length += c < 0x20 ? 6 : c == '"' || c == '\\' ? 2 : 1;
-        }
-        return length;
     }
 
     /** Appends a text in quotes, with special characters escaped as JSON requires. */
     public static void appendText(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < 0x20) {
-                        out.append("\\u%04x".formatted((int) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
-        }
+        JsonStringEncoder.getInstance().quoteAsString(text, out.append('"'));
         out.append('"');
     }
 }

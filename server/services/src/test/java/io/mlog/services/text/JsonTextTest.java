@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,17 @@ class JsonTextTest {
                                                 ErrorCode.NOT_LEADER,
                                                 true))))
                 .isEqualTo("{\"all\":[\"127.0.0.1:1\",\"" + id + "\",\"NOT_LEADER\",true]}");
+    }
+
+    @Test
+    void everyCharacterOfTheResultIsReported() {
+        AtomicLong reported = new AtomicLong();
+
+        String json =
+                JsonText.of(
+                        List.of("x".repeat(50_000), "\1\n".repeat(9_000), 7), reported::addAndGet);
+
+        assertThat(reported).hasValue(json.length());
     }
 
     @Test
