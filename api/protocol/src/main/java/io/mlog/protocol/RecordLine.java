@@ -17,13 +17,15 @@ import java.util.Set;
  */
 public record RecordLine(OptionalInt partition, NewRecord record) {
     /**
-     * The fields that mlog prints about a record, but that are not part of it.
+     * The fields that mlog prints about a record, but that are not part of it. Files from the
+     * console of 0.4.0 contain {@code cells}.
      *
      * <p>For mlog's own modules; not part of the stable API.
      */
     public static final Set<String> OUTPUT_FIELDS =
             Set.of(
                     "offset",
+                    "cells",
                     "decoded",
                     "decodedKey",
                     "decodeError",

@@ -28,6 +28,17 @@ final class RecordLineTest {
                         new RecordLine(OptionalInt.empty(), new NewRecord(null, null, List.of())));
     }
 
+    @Test
+    void aLineThatTheConsoleOf040DownloadedIsRead() {
+        Bytes line =
+                Bytes.utf8(
+                        "{\"partition\":2,\"offset\":4,\"cells\":[],\"key\":\"k\",\"value\":\"v\"}");
+        RecordLine expected = new RecordLine(OptionalInt.of(2), NewRecord.of("k", "v"));
+
+        assertThat(RecordLine.read(line)).contains(expected);
+        assertThat(RecordLine.readFromAnyTool(line)).contains(expected);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "\r", " \t", "\uFEFF\r"})
     void aBlankLineIsNoRecord(String line) {
