@@ -15,7 +15,34 @@ final class Comparison {
     private static final Pattern NUMBER =
             Pattern.compile("[-+]?(\\d++\\.?\\d*+|\\.\\d++)([eE][-+]?\\d{1,4})?");
 
+    /** A number with thousands separators or a decimal comma. */
+    private static final Pattern GROUPED =
+            Pattern.compile(
+                    "[-+]?(\\d{1,3}([,_'’]\\d{3})++([.,]\\d++)?|(\\d{1,3}(\\.\\d{3})++|\\d++),\\d*+)");
+
+    /**
+     * Any digits with separators, a currency, a unit or an exponent, and hexadecimal numbers.
+     * Dates, times and versions such as 1.2.3 are not included.
+     */
+    private static final Pattern QUANTITY =
+            Pattern.compile(
+                    "(?U)(?!\\d++(?=.*\\.\\d{1,2}\\b)(\\.\\d++){2,}+$)[-+−–]?\\p{Sc}?"
+                            + "(0[xX]\\p{XDigit}++|-?\\.?\\d[\\d,._'’]*+([eE][-+]?\\d++|[%°]?\\p{L}{0,3}|\\p{Sc}))");
+
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d.*");
+
     private Comparison() {}
+
+    /**
+     * Whether an unquoted literal looks like a number, but would be compared as text.
+     *
+     * @param ordered whether the operator orders values; an equality may test an ID such as 12ab
+     */
+    static boolean isMalformedNumber(String literal, boolean ordered) {
+        return number(Bytes.utf8(literal)) == null
+                && (GROUPED.matcher(literal).matches()
+                        || (ordered && QUANTITY.matcher(literal).matches()));
+    }
 
     /**
      * An unquoted number is compared exactly with numbers. They may be in strings, as Protobuf's
@@ -37,15 +64,20 @@ final class Comparison {
                     text.length() <= "false".length()
                             && order.test(text.utf8().compareToIgnoreCase(literal));
         }
-        return text ->
-                order.test(
-                        Arrays.compareUnsigned(
-                                text.array(),
-                                text.offset(),
-                                text.offset() + text.length(),
-                                wanted.array(),
-                                0,
-                                wanted.length()));
+        Predicate<Bytes> asText =
+                text ->
+                        order.test(
+                                Arrays.compareUnsigned(
+                                        text.array(),
+                                        text.offset(),
+                                        text.offset() + text.length(),
+                                        wanted.array(),
+                                        0,
+                                        wanted.length()));
+        // The digits of a time in milliseconds have no order relative to a date.
+        return !quoted && DATE.matcher(literal).matches()
+                ? asText.and(text -> number(text) == null)
+                : asText;
     }
 
     private static @Nullable BigDecimal number(Bytes bytes) {

@@ -129,15 +129,22 @@ final class FilterParser {
         if (next.is("null")) {
             throw expected("a number or text");
         }
-        return comparison(field, order);
+        return comparison(field, order, true);
     }
 
     private Predicate<FetchedRecord> equality(RecordField field) {
-        return skip("null") ? field::isNull : comparison(field, sign -> sign == 0);
+        return skip("null") ? field::isNull : comparison(field, sign -> sign == 0, false);
     }
 
-    private Predicate<FetchedRecord> comparison(RecordField field, IntPredicate order) {
+    private Predicate<FetchedRecord> comparison(
+            RecordField field, IntPredicate order, boolean ordered) {
         Token literal = text("a value");
+        if (literal.kind == Kind.WORD && Comparison.isMalformedNumber(literal.text, ordered)) {
+            throw invalid(
+                    literal.start,
+                    "'%s' is not a valid number: write it without separators or units, such as 1000 or 0.5, or quote it to compare text"
+                            .formatted(literal.text));
+        }
         Predicate<Bytes> test = Comparison.with(literal.text, literal.kind == Kind.QUOTED, order);
         return record -> field.anyText(record, test);
     }

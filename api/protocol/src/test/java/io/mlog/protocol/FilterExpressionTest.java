@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Filter expressions, and the fields and formats that they read. */
 class FilterExpressionTest {
@@ -92,6 +93,54 @@ class FilterExpressionTest {
     void aMistakeIsReportedWithItsPosition(String where, String message) {
         assertThatThrownBy(() -> filter(where, DataFormat.AUTO))
                 .hasMessageContaining("invalid filter at character " + message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "> 1,000",
+                ">= 1,000.50",
+                "< 1.000,50",
+                "<= 1.000.000",
+                "> 1_000",
+                "> 1'000",
+                "> 1,00,000",
+                "> 12,5",
+                "> 1, 000",
+                "> -1,000",
+                "> $100",
+                "> 100€",
+                "> 10k",
+                "> 5%",
+                "> 200ms",
+                "> 0x1F",
+                "> −5",
+                "> １０",
+                "> 1e99999",
+                "= 1,000",
+                "!= 12,5",
+                "not = 1_000"
+            })
+    void aMalformedNumberIsNotComparedAsText(String condition) {
+        assertThatThrownBy(() -> filter("total " + condition, DataFormat.AUTO))
+                .hasMessageContainingAll("is not a valid number", "quote it to compare text");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '^',
+            textBlock =
+                    """
+                    value = "1,000" and value > "1,0" and value contains 1,0 ; 1,000
+                    value > 1.2.3 and value < 1.2.100.7 or value = 1.2.4     ; 1.2.4
+                    value = 192.168.100.200                                  ; 192.168.100.200
+                    value = 12ab and value != 1_2 and value > 0f3c9a1e-77    ; 12ab
+                    value > 09:30 and value < 2026-03                        ; 10:15
+                    not value < 2026-03-01 and not value >= 1970-01-01       ; 1980000000000
+                    """)
+    void textThatBeginsWithADigitIsComparedOnlyWithText(String where, String value) {
+        assertThat(matches(where, record(value))).isTrue();
     }
 
     @Test
