@@ -6,6 +6,7 @@ import io.mlog.frontend.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
+import io.mlog.services.http.Http;
 import io.mlog.services.http.Http.Request;
 import io.mlog.services.http.Http.Response;
 import io.mlog.services.http.HttpRoutes;
@@ -137,6 +138,9 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
         RequestUri uri = request.uri();
         Optional<Route> found = find(request);
         if (found.isPresent()) {
+            if (request.method().equals("POST")) {
+                rejectConditions(request);
+            }
             return serve(found.get(), request, new Query(found.get(), uri));
         }
         List<Route> matching =
@@ -163,6 +167,17 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
                                 .formatted(request.method(), methods))
                 .response()
                 .with("allow", methods);
+    }
+
+    /** The status is 400, because clients retry a 501, and a 412 reports a failed condition. */
+    private static void rejectConditions(Request request) {
+        for (String name : Http.CONDITION_HEADERS) {
+            if (request.headers().containsKey(name)) {
+                throw Problem.invalid(
+                        "the header '%s' is not supported, so nothing was changed: remove it to send a request that is unconditional and not deduplicated"
+                                .formatted(name));
+            }
+        }
     }
 
     private Response serve(Route route, Request request, Query query) {

@@ -3,8 +3,10 @@ package io.mlog.rest;
 import io.mlog.client.Schemas;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.NewRecord;
+import io.mlog.protocol.RecordHeader;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -100,10 +102,19 @@ record ValueSchema(OptionalInt id, Optional<String> message) {
                                                 ErrorCode.INVALID_RECORD,
                                                 encoded.problem().orElseThrow())));
         NewRecord record = posted.record();
+        // The value begins with its schema ID. Consumers would prefer an ID in a header to it.
+        List<RecordHeader> headers = record.headers();
+        if (headers.stream().anyMatch(ValueSchema::isSchemaId)) {
+            headers = headers.stream().filter(header -> !isSchemaId(header)).toList();
+        }
         return new PostedRecord(
                 posted.index(),
                 posted.line(),
                 posted.partition(),
-                new NewRecord(record.key(), value, record.headers(), record.timestampMs()));
+                new NewRecord(record.key(), value, headers, record.timestampMs()));
+    }
+
+    private static boolean isSchemaId(RecordHeader header) {
+        return header.key().equals(DecodedRecord.VALUE_HEADER);
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,10 @@ final class HttpExchange {
     private static final long MIN_CONTENDED_BYTES = STALL_SECONDS * (64 << 10);
 
     private static final List<String> PASSED_HEADERS =
-            List.of("content-type", "accept", "last-event-id");
+            Stream.concat(
+                            Stream.of("content-type", "accept", "last-event-id"),
+                            Http.CONDITION_HEADERS.stream())
+                    .toList();
 
     private enum State {
         CHECKING,

@@ -4,12 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The messages between the broker's HTTP pipeline and the handlers of {@link HttpRoutes}. */
 public final class Http {
+    /** The request headers with which a client makes a change conditional or idempotent. */
+    public static final List<String> CONDITION_HEADERS =
+            List.of(
+                    "if-match",
+                    "if-none-match",
+                    "if-unmodified-since",
+                    "idempotency-key",
+                    "x-idempotency-key");
+
     private Http() {}
 
     /**
@@ -17,7 +27,8 @@ public final class Http {
      *
      * @param method GET also for a HEAD request
      * @param uri without the path prefix of a proxy
-     * @param headers {@code content-type}, {@code accept} and {@code last-event-id}, if present
+     * @param headers {@code content-type}, {@code accept}, {@code last-event-id} and the {@link
+     *     #CONDITION_HEADERS}, if present
      * @param body valid only until the handler has returned its response
      */
     public record Request(

@@ -422,6 +422,55 @@ final class RecordRoutesTest {
     }
 
     @Test
+    void aConditionalOrIdempotentRequestIsRejectedAndChangesNothing() throws Exception {
+        web.post(records("conditional", ""), "first").expect(200);
+        Map<String, String> bodies =
+                Map.of(
+                        records("conditional", ""),
+                        "second",
+                        "/topics/conditional",
+                        "{\"records\":[{\"value\":2}]}",
+                        "/v1/groups/conditional/topics/conditional/receive",
+                        "");
+        String proxyType = "application/vnd.kafka.json.v2+json";
+        for (String header :
+                List.of(
+                        "If-Match",
+                        "If-None-Match",
+                        "If-Unmodified-Since",
+                        "Idempotency-Key",
+                        "X-Idempotency-Key")) {
+            for (var request : bodies.entrySet()) {
+                Web.Reply reply =
+                        web.post(
+                                request.getKey(),
+                                request.getValue(),
+                                "content-type",
+                                proxyType,
+                                header,
+                                "*");
+                assertThat(reply.expect(400).body())
+                        .containsIgnoringCase("'" + header + "' is not supported");
+            }
+        }
+
+        assertThat(web.get(records("conditional", ""), "If-None-Match", "\"1\"").values())
+                .containsExactly("first");
+    }
+
+    @Test
+    void anEncodedValueLosesTheHeaderThatNamesAnotherSchema() throws Exception {
+        web.post("/subjects/copied-value/versions", "{\"schema\":\"\\\"string\\\"\"}").expect(200);
+        web.post(
+                        records("copied", "schema=latest&header=__value_schema_id=old&header=a=b"),
+                        "\"x\"")
+                .expect(200);
+
+        assertThat(web.get(records("copied", "decode")).body())
+                .contains("\"headers\":[{\"key\":\"a\",\"value\":\"b\"}],\"decoded\":\"x\"");
+    }
+
+    @Test
     void valuesAreEncodedValidatedAndDecodedWithTheirSchema() throws Exception {
         String schema =
                 "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"city\",\"type\":\"string\"},{\"name\":\"count\",\"type\":\"int\"}]}";
