@@ -545,10 +545,13 @@ final class BrokerStart {
     /**
      * Counts the memory of partitions, and checks metadata changes while this is the controller.
      */
-    private static void limitPartitions(FeatureContext broker, PartitionMemory memory) {
+    private void limitPartitions(FeatureContext broker, PartitionMemory memory) {
         int self = broker.self().brokerId();
 
-        broker.log().admitBy(new PartitionAdmission(self, memory::segmentBytes));
+        broker.log()
+                .admitBy(
+                        new PartitionAdmission(self, memory::segmentBytes)
+                                .and(given.security().keepingAnAdministrator()));
         broker.timer().every(TICK_MS, memory::measure);
     }
 

@@ -18,10 +18,12 @@ import io.mlog.protocol.ListUsers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Users, roles, ACLs and quotas, the brokers' decisions, and their certificates. */
@@ -66,20 +68,40 @@ final class SecurityViews {
         return Rows.of(
                 visit.admin().listRoles().stream()
                         .filter(each -> query.likes(each.role()) || query.likes(each.member()))
+                        .filter(each ->
+                                query.optional("member").map(each.member()::equals).orElse(true))
                         .toList(),
                 query,
                 Map.of("role", Comparator.naturalOrder(), "member", comparing(RoleMember::member)),
                 member -> member);
     }
 
+    /** A filter that is a user's or a group's principal also finds the ACLs that it inherits. */
     static Acls acls(Visit visit, Query query) {
+        Set<String> inherited = inheritedPrincipals(visit, query.optional("like").orElse(""));
         ListAcls.Response all = visit.admin().listAcls();
         List<Acl> shown =
                 all.acls().stream()
-                        .filter(acl -> query.likes(acl.principal()) || query.likes(acl.name()))
+                        .filter(acl ->
+                                query.likes(acl.principal())
+                                        || query.likes(acl.name())
+                                        || inherited.contains(acl.principal()))
                         .sorted(comparing(Acl::principal).thenComparing(Comparator.naturalOrder()))
                         .toList();
         return new Acls(Rows.of(shown, query, ACL_COLUMNS, acl -> acl), all.inUse());
+    }
+
+    private static Set<String> inheritedPrincipals(Visit visit, String principal) {
+        if (!Principals.isWellFormed(principal) && !Principals.isGroup(principal)) {
+            return Set.of();
+        }
+        Set<String> inherited = new HashSet<>(Set.of(Acl.ANY_USER));
+        for (RoleMember each : visit.admin().listRoles()) {
+            if (Principals.normalized(each.member()).equals(Principals.normalized(principal))) {
+                inherited.add(Principals.ofRole(each.role()));
+            }
+        }
+        return Set.copyOf(inherited);
     }
 
     static Rows<Quota> quotas(Visit visit, Query query) {

@@ -1,5 +1,7 @@
 package io.mlog.broker.security;
 
+import static io.mlog.broker.security.TypedNames.visible;
+
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.kafka.security.PrincipalMapping;
@@ -37,12 +39,6 @@ final class PrincipalSpelling {
             Pattern.compile("(?i)^(subject ?[=:]|owner:) *(?=/?\\w+ ?=)");
     private static final Pattern COMMON_NAME_LATE =
             Pattern.compile("(?i)^(C|ST|L|O|OU|DC) ?=.*, CN ?=");
-
-    /** Characters that a copy from a document or a web page brings along. */
-    private static final Pattern INVISIBLE =
-            Pattern.compile("[\\u00AD\\u200B\\u200E\\u200F\\u2060\\uFEFF]");
-
-    private static final Pattern UNUSUAL_SPACE = Pattern.compile("[\\p{Zs}&&[^ ]]");
 
     private final Optional<PrincipalMapping> mapping;
     private final boolean certificates;
@@ -129,10 +125,6 @@ final class PrincipalSpelling {
                     "'%s' has a space at an end, a no-break space or an invisible character in its name, so type the name again: '%s'"
                             .formatted(principal, visible(name).strip()));
         }
-    }
-
-    private static String visible(String name) {
-        return UNUSUAL_SPACE.matcher(INVISIBLE.matcher(name).replaceAll("")).replaceAll(" ");
     }
 
     /** Judges a stored name. */

@@ -7,6 +7,7 @@ import io.mlog.config.SchemaSettings;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.UserGroups;
+import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.kafka.security.PrincipalMapping;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
@@ -36,6 +37,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     private final SecurityConfig config;
     private final AuditLog audit;
     private final Authorization authorization;
+    private final Administrators administrators;
     private final Logins logins;
     private final LoginMemory loginMemory;
     private final SharedNames sharedNames;
@@ -68,6 +70,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
                         .map(Security::mapping);
         this.spelling = new PrincipalSpelling(config, mapping, this::access);
         this.authorization = new Authorization(config, this::access, audit);
+        this.administrators = new Administrators(config, authorization::superUsers);
         schemasTopic(SchemaSettings.topicInUse(broker.settings()));
         this.loginMemory = new LoginMemory(memory);
         this.sharedNames = new SharedNames(config, this::hasPassword, nowMs);
@@ -187,6 +190,19 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
 
     SharedNames sharedNames() {
         return sharedNames;
+    }
+
+    Administrators administrators() {
+        return administrators;
+    }
+
+    /** The controller's check that concurrent changes do not remove all administrators together. */
+    @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
+    public CommandAdmission keepingAnAdministrator() {
+        return (_, before, after) ->
+                before.access() == after.access()
+                        ? Optional.empty()
+                        : administrators.rejection(before.access(), after.access());
     }
 
     Authorization authorization() {

@@ -15,6 +15,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
+import io.mlog.model.ResourceType;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.runtime.Retry;
 import io.mlog.services.runtime.Timer;
@@ -44,6 +45,7 @@ public final class StoredAccess implements SecurityService {
     private final MetadataLog log;
     private final SecurityConfig config;
     private final Authorization authorization;
+    private final Administrators administrators;
     private final PrincipalSpelling spelling;
     private final ClientTable clients;
     private final Supplier<List<SecurityReport.Certificate>> certificates;
@@ -61,6 +63,7 @@ public final class StoredAccess implements SecurityService {
         this.log = log;
         this.config = security.config();
         this.authorization = security.authorization();
+        this.administrators = security.administrators();
         this.spelling = security.spelling();
         this.clients = security.clients();
         this.certificates = certificates;
@@ -96,13 +99,34 @@ public final class StoredAccess implements SecurityService {
 
     @Override
     public void requireSpelling(AccessEdit edit) {
-        if (edit instanceof AccessEdit.AddAcl added) {
-            requireSpelling(added.acl().principal());
-        } else if (edit instanceof AccessEdit.AddMember(var added)) {
-            requireSpelling(Principals.ofRole(added.role()));
-            requireSpelling(added.member());
-        } else if (edit instanceof AccessEdit.SetQuota quota) {
-            quota.entity().user().ifPresent(user -> spelling.require(user, Use.QUOTA));
+        // A stored name stays usable, so that its password can be changed and its file applied.
+        AccessImage stored = log.image().access();
+        switch (edit) {
+            case AccessEdit.AddAcl(var acl) -> {
+                requireSpelling(acl.principal());
+                if (!stored.acls().contains(acl)) {
+                    TypedNames.requireResource(acl);
+                }
+            }
+            case AccessEdit.AddMember(var added) -> {
+                requireSpelling(Principals.ofRole(added.role()));
+                requireSpelling(added.member());
+            }
+            case AccessEdit.SetQuota(var entity, _, _) -> {
+                entity.user().ifPresent(user -> spelling.require(user, Use.QUOTA));
+                if (!stored.quotas().containsKey(entity)) {
+                    TypedNames.requireEntity(entity);
+                }
+            }
+            case AccessEdit.SetCredential(var user, _) -> {
+                if (!stored.users().containsKey(user)) {
+                    TypedNames.require("user name", user);
+                }
+            }
+            case AccessEdit.RemoveAcl _,
+                    AccessEdit.RemoveMember _,
+                    AccessEdit.RemoveQuota _,
+                    AccessEdit.RemoveCredential _ -> {}
         }
     }
 
@@ -131,8 +155,8 @@ public final class StoredAccess implements SecurityService {
     @Override
     public CompletableFuture<Void> change(
             Caller caller, List<AccessEdit> edits, boolean validateOnly) {
-        return CompletableFuture.completedFuture(new MetadataCommand.ChangeAccess(edits, false))
-                .thenCompose(command -> {
+        return CompletableFuture.completedFuture(log.image())
+                .thenCompose(image -> {
                     edits.stream()
                             .map(StoredAccess::needs)
                             .distinct()
@@ -144,8 +168,46 @@ public final class StoredAccess implements SecurityService {
                     if (edits.isEmpty()) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    return validateOnly ? preview(log.image(), command) : submit(caller, command);
+                    var command =
+                            new MetadataCommand.ChangeAccess(
+                                    completed(edits, image.access()), false);
+                    return validateOnly ? preview(image, command) : submit(caller, command);
                 });
+    }
+
+    /**
+     * Adds the end of the role memberships of deleted users, and throws if no administrator would
+     * remain. The controller checks that too, but may have other super users or an earlier release.
+     */
+    private List<AccessEdit> completed(List<AccessEdit> edits, AccessImage before) {
+        if (edits.stream().noneMatch(StoredAccess::canRemoveAnAdministrator)) {
+            return edits;
+        }
+        AccessImage after = before.with(edits);
+        administrators
+                .rejection(before, after)
+                .ifPresent(rejection -> {
+                    throw rejection.toException();
+                });
+        List<AccessEdit> all = new ArrayList<>(edits);
+        before.users().keySet().stream()
+                .filter(user -> !after.users().containsKey(user))
+                .map(Principals::ofUser)
+                .filter(principal -> !administrators.needsNoPassword(principal, before))
+                .flatMap(principal -> after.membershipsToEnd(principal).stream())
+                .forEach(member -> all.add(new AccessEdit.RemoveMember(member)));
+        return all;
+    }
+
+    private static boolean canRemoveAnAdministrator(AccessEdit edit) {
+        return switch (edit) {
+            case AccessEdit.AddAcl(var acl) -> acl.resourceType() == ResourceType.CLUSTER;
+            case AccessEdit.RemoveAcl(var acl) -> acl.resourceType() == ResourceType.CLUSTER;
+            case AccessEdit.AddMember _, AccessEdit.RemoveMember _, AccessEdit.RemoveCredential _ ->
+                    true;
+            case AccessEdit.SetCredential _, AccessEdit.SetQuota _, AccessEdit.RemoveQuota _ ->
+                    false;
+        };
     }
 
     /**

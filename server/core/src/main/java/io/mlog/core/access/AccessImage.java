@@ -1,6 +1,7 @@
 package io.mlog.core.access;
 
 import io.mlog.model.Acl;
+import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.RoleMember;
@@ -35,6 +36,23 @@ public record AccessImage(
     /** The credentials of a user; none for an unknown one. */
     public Map<ScramMechanism, Credential> credentials(String user) {
         return users.getOrDefault(user, Map.of());
+    }
+
+    /**
+     * The memberships that end when the user with this principal is deleted. The user's own ACLs
+     * are kept, so a role that denies something stays if it may restrict what they allow.
+     */
+    public List<RoleMember> membershipsToEnd(String principal) {
+        return members.stream()
+                .filter(each -> each.member().equals(principal))
+                .filter(each ->
+                        !(hasAcl(principal, true) && hasAcl(Principals.ofRole(each.role()), false)))
+                .toList();
+    }
+
+    private boolean hasAcl(String principal, boolean allow) {
+        return acls.stream()
+                .anyMatch(acl -> acl.allow() == allow && acl.principal().equals(principal));
     }
 
     /** The image after these edits, in their order. Its ACLs and members are sorted. */

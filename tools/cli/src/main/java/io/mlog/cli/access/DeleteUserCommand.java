@@ -18,7 +18,10 @@ import picocli.CommandLine.Spec;
 /** Deletes a user. */
 @Command(
         name = "delete",
-        description = {"Delete a user.", "The user's ACLs and quotas are kept."},
+        description = {
+            "Delete a user.",
+            "The user leaves its roles. Its ACLs and quotas are kept."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog user delete alice"})

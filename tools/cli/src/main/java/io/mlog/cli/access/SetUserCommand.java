@@ -8,11 +8,15 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Terminal;
 import io.mlog.client.AdminClient;
+import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
+import io.mlog.model.RoleMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -77,8 +81,34 @@ final class SetUserCommand implements Callable<Integer> {
                     user,
                     "existed",
                     existed);
+            if (!existed) {
+                warnOfRoles(admin, user);
+            }
         }
         return 0;
+    }
+
+    private void warnOfRoles(AdminClient admin, String user) {
+        List<RoleMember> members;
+        try {
+            members = admin.listRoles();
+        } catch (MlogException denied) {
+            // The user has been created, so the command has succeeded.
+            return;
+        }
+        List<String> roles =
+                members.stream()
+                        .filter(each -> each.member().equals(Principals.ofUser(user)))
+                        .map(RoleMember::role)
+                        .toList();
+        if (!roles.isEmpty()) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(
+                    Printable.of(
+                            "warning: this name already had roles, which the user gets: "
+                                    + String.join(", ", roles)));
+            err.flush();
+        }
     }
 
     private String read(String name) throws IOException {

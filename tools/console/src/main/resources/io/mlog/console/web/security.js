@@ -15,6 +15,11 @@ import { PagedTable, Table } from './table.js';
 const DAY_MS = 86_400_000;
 const WARN_DAYS = 14;
 
+function RolesOfName({ user }) {
+  const roles = useAnswer('roles', { member: `User:${user}` }).data?.rows.map(row => row.role) ?? [];
+  return roles.length > 0 && html`<p class="finding warning">This name already has roles, which the user gets: ${roles.join(', ')}.</p>`;
+}
+
 function SetUser({ existing, onClose }) {
   const [{ user, password, repeated }, field] = useForm({ user: existing ?? '', password: '', repeated: '' });
   const secret = { type: 'password', autocomplete: 'new-password', required: true };
@@ -30,6 +35,7 @@ function SetUser({ existing, onClose }) {
       ${!existing && html`<${Field} label="Name" required ...${field('user')} />`}
       <${Field} label="Password" ...${secret} ...${field('password')} />
       <${Field} label="Repeat the password" ...${secret} ...${field('repeated')} />
+      ${!existing && user && html`<${RolesOfName} key=${user} user=${user} />`}
       ${!existing && html`<p class="quiet">If the user exists, this replaces the password.</p>`}
     <//>`;
 }
@@ -37,7 +43,7 @@ function SetUser({ existing, onClose }) {
 const DeleteUser = ({ user, onClose }) => html`
   <${Dialog} title="Delete ${user}" verb="Delete" danger onClose=${onClose}
     run=${() => command('delete-user', { user })} shell=${mlog('user delete', { user })}>
-    <p>The user can no longer authenticate with a password. The user's ACLs and quotas are kept.</p>
+    <p>The user can no longer authenticate with a password, and leaves its roles. The user's ACLs and quotas are kept.</p>
   <//>`;
 
 const USER_COLUMNS = [

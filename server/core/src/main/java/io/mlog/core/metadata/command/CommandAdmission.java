@@ -17,6 +17,12 @@ public interface CommandAdmission {
     Optional<CommandResult.Refused> rejection(
             MetadataCommand command, MetadataImage before, MetadataImage after);
 
+    /** Admits what both admit. */
+    default CommandAdmission and(CommandAdmission other) {
+        return (command, before, after) ->
+                rejection(command, before, after).or(() -> other.rejection(command, before, after));
+    }
+
     /**
      * Whether the command changes topics, assignments, configs or permissions. The commands that
      * keep the cluster running are never checked or delayed.
