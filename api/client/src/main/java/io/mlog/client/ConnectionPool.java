@@ -160,7 +160,7 @@ final class ConnectionPool {
                             ? connection.handshake()
                             : CompletableFuture.completedFuture(true);
             giveOutAfter(
-                    encrypted.thenCompose(unused -> logIn(connection, config.connectTimeout())),
+                    encrypted.thenCompose(_ -> logIn(connection, config.connectTimeout())),
                     connection);
         } else {
             AttemptFailedException failure =
@@ -178,7 +178,7 @@ final class ConnectionPool {
     }
 
     private void giveOutAfter(CompletableFuture<Boolean> prepared, RpcConnection connection) {
-        prepared.whenComplete((unused, failure) -> {
+        prepared.whenComplete((_, failure) -> {
             List<CompletableFuture<RpcConnection>> waiting = takeWaiting(connection.address());
             if (failure == null) {
                 adopt(connection);
@@ -250,7 +250,8 @@ final class ConnectionPool {
                                                         channel,
                                                         config.maxInFlight(),
                                                         config.maxFrameBytes(),
-                                                        clock));
+                                                        clock,
+                                                        config.notices()));
                             }
                         });
     }

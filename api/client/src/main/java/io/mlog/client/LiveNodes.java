@@ -155,6 +155,11 @@ final class LiveNodes {
             CompletableFuture<RpcResponse> attempt) {
         return attempt.handle((response, failure) -> {
             if (failure != null) {
+                if (MlogException.causeOf(failure) instanceof AttemptFailedException lost
+                        && lost.isThrottled()) {
+                    throw new MlogException(
+                            ErrorCode.BROKER_NOT_AVAILABLE, String.valueOf(lost.getMessage()));
+                }
                 throw new MlogException(
                         ErrorCode.BROKER_NOT_AVAILABLE,
                         "%s did not respond at %s: %s"

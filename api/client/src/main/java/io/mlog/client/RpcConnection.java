@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,16 +46,25 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
     private static final String SILENT =
             " and has never responded on this connection: if it is a broker, check its log to see whether it is hung or out of file descriptors";
 
+    private static final String QUOTA_REMEDY =
+            "send less, or raise the quota (see mlog quota list)";
+
     private final HostPort address;
     private final Channel channel;
     private final int maxInFlight;
     private final int maxFrameBytes;
     private final LongSupplier clock;
+    private final Consumer<String> notices;
     private final Map<Long, Call> calls = new HashMap<>();
     private long nextId = 1;
     private long lastUsedNanos;
     private String end = "the connection was closed";
     private boolean answered;
+
+    /** The end of the last pause that the broker has reported. */
+    private OptionalLong throttledUntilNanos = OptionalLong.empty();
+
+    private boolean noticedThrottling;
 
     /** Set if a response has exceeded the frame limit or the heap. */
     private @Nullable Throwable responseTooLarge;
@@ -70,7 +80,9 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
             Channel channel,
             int maxInFlight,
             int maxFrameBytes,
-            LongSupplier clock) {
+            LongSupplier clock,
+            Consumer<String> notices) {
+        this.notices = notices;
         this.address = address;
         this.channel = channel;
         this.maxInFlight = maxInFlight;
@@ -247,6 +259,9 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
             fail(decoded.id().getAsLong(), new AttemptFailedException(error.message(), false));
             return;
         }
+        if (decoded.throttleMs() > 0) {
+            noteThrottling(decoded.throttleMs());
+        }
         Call call = calls.remove(decoded.id().getAsLong());
         if (call != null) {
             call.timer().cancel(false);
@@ -290,7 +305,30 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
         }
     }
 
+    /** A pause causes a notice if it can make a query leave out this broker. */
+    private void noteThrottling(int pauseMs) {
+        throttledUntilNanos =
+                OptionalLong.of(clock.getAsLong() + TimeUnit.MILLISECONDS.toNanos(pauseMs));
+        if (pauseMs >= ClusterQueries.NODE_MS && !noticedThrottling) {
+            noticedThrottling = true;
+            ClusterCaller.notice(
+                    notices,
+                    "this client exceeds a quota, and is throttled by %s for %s ms: %s"
+                            .formatted(address, pauseMs, QUOTA_REMEDY));
+        }
+    }
+
     private void expire(long id, String type, long timeoutMs) {
+        // A broker that stays silent for long after the pause has another problem.
+        long halfwayNanos = clock.getAsLong() - TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 2;
+        if (throttledUntilNanos.stream().anyMatch(until -> until - halfwayNanos > 0)) {
+            fail(
+                    id,
+                    AttemptFailedException.throttled(
+                            "this client exceeds a quota, and is throttled by %s, so %s timed out after %s ms: %s"
+                                    .formatted(address, type, timeoutMs, QUOTA_REMEDY)));
+            return;
+        }
         fail(
                 id,
                 new AttemptFailedException(

@@ -99,6 +99,12 @@ final class Json {
 
     static void write(JsonGenerator generator, OptionalLong id, Message message)
             throws IOException {
+        begin(generator, id, message).endObject();
+    }
+
+    /** Writes a message, but leaves its object open. */
+    static JsonWriter begin(JsonGenerator generator, OptionalLong id, Message message)
+            throws IOException {
         JsonWriter out = new JsonWriter(generator);
         out.beginObject();
         if (id.isPresent()) {
@@ -108,6 +114,6 @@ final class Json {
         }
         out.string("type", message.type());
         message.writeFields(out);
-        out.endObject();
+        return out;
     }
 }

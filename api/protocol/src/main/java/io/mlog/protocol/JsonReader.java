@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonReader {
     private final JsonParser parser;
+    private int throttleMs;
 
     /**
      * The parser must be at the object's start, or at a field's value with more fields after it.
@@ -74,7 +75,17 @@ final class JsonReader {
     }
 
     void skip() throws IOException {
+        if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)
+                && ResponseCodec.THROTTLE_FIELD.equals(parser.currentName())
+                && parser.getNumberType() == JsonParser.NumberType.INT) {
+            throttleMs = parser.getIntValue();
+        }
         parser.skipChildren();
+    }
+
+    /** The field that any response can end with, and that its message has skipped. */
+    int throttleMs() {
+        return throttleMs;
     }
 
     boolean isNull() {

@@ -2,16 +2,29 @@ package io.mlog.protocol;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.mlog.model.MlogException;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.OptionalLong;
+import java.util.function.IntUnaryOperator;
 
 /** Converts responses to JSON and back. Stateless and thread-safe. */
 public final class ResponseCodec {
+    static final String THROTTLE_FIELD = "throttleMs";
+
     private ResponseCodec() {}
 
-    /** A response with the id of its request; without an id when the server could not read it. */
-    public record Decoded(OptionalLong id, RpcResponse response) {}
+    /**
+     * A response with the id of its request; without an id when the server could not read it.
+     *
+     * @param throttleMs for how long a quota pauses the connection after this response
+     */
+    public record Decoded(OptionalLong id, RpcResponse response, int throttleMs) {
+        /** A response that is not throttled. */
+        public Decoded(OptionalLong id, RpcResponse response) {
+            this(id, response, 0);
+        }
+    }
 
     /**
      * Reads the payload of a frame. Unknown fields are ignored.
@@ -24,7 +37,9 @@ public final class ResponseCodec {
             if (envelope.problem().isPresent()) {
                 throw envelope.problem().get();
             }
-            return new Decoded(envelope.id(), envelope.read(RpcResponse.Reading::read));
+            return envelope.read((type, in) ->
+                    new Decoded(
+                            envelope.id(), RpcResponse.Reading.read(type, in), in.throttleMs()));
         }
     }
 
@@ -43,6 +58,47 @@ public final class ResponseCodec {
             throws IOException {
         try (JsonGenerator generator = Json.FACTORY.createGenerator(out)) {
             Json.write(generator, id, response);
+        }
+    }
+
+    /**
+     * Writes the payload for a client that has a quota. The pause comes last, because it depends on
+     * the response.
+     *
+     * @param throttleMs computes the pause from the size of the response in bytes
+     */
+    public static void encode(
+            OptionalLong id, RpcResponse response, OutputStream out, IntUnaryOperator throttleMs)
+            throws IOException {
+        Counted counted = new Counted(out);
+        try (JsonGenerator generator = Json.FACTORY.createGenerator(counted)) {
+            JsonWriter fields = Json.begin(generator, id, response);
+            generator.flush();
+            int pauseMs = throttleMs.applyAsInt(counted.bytes + "}".length());
+            if (pauseMs > 0) {
+                fields.number(THROTTLE_FIELD, pauseMs);
+            }
+            fields.endObject();
+        }
+    }
+
+    private static final class Counted extends FilterOutputStream {
+        private int bytes;
+
+        Counted(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            out.write(value);
+            bytes++;
+        }
+
+        @Override
+        public void write(byte[] array, int offset, int length) throws IOException {
+            out.write(array, offset, length);
+            bytes += length;
         }
     }
 }

@@ -256,6 +256,11 @@ final class ShareFetchTest {
         kafka.connection.throttle =
                 new Throttle() {
                     @Override
+                    public int pauseMs() {
+                        return 0;
+                    }
+
+                    @Override
                     public boolean isActive() {
                         return true;
                     }

@@ -7,6 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.QuotaKey;
+import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
@@ -22,6 +23,7 @@ import io.mlog.services.groups.GroupCaller;
 import io.mlog.services.security.Caller;
 import io.mlog.services.security.Login;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -48,6 +50,10 @@ final class Call {
     private final boolean silent;
     private final @Nullable WaitingAccess access;
     private final @Nullable RecordTraffic traffic;
+    private final int producedBytes;
+
+    /** Whether the request has still to be charged to the quotas. Guarded by this. */
+    private boolean uncharged;
 
     private Call(
             OptionalLong id,
@@ -56,7 +62,11 @@ final class Call {
             long startedNanos,
             boolean silent,
             @Nullable WaitingAccess access,
-            @Nullable RecordTraffic traffic) {
+            @Nullable RecordTraffic traffic,
+            int producedBytes,
+            boolean uncharged) {
+        this.producedBytes = producedBytes;
+        this.uncharged = uncharged;
         this.traffic = traffic;
         this.id = id;
         this.exchange = exchange;
@@ -80,7 +90,12 @@ final class Call {
                 startedNanos,
                 wantsNoResponse(request.request()),
                 WaitingAccess.of(request.request(), exchange.login()),
-                RecordTraffic.of(request.request(), sizeBytes, exchange.activity()));
+                RecordTraffic.of(request.request(), sizeBytes, exchange.activity()),
+                request.request() instanceof Produce.Request
+                                || request.request() instanceof ProduceBatch.Request
+                        ? sizeBytes
+                        : 0,
+                !(request.request() instanceof Authenticate.Request));
     }
 
     /** Answers a payload that is not a valid request. */
@@ -89,7 +104,16 @@ final class Call {
             JsonExchange exchange,
             RpcStats stats,
             long startedNanos) {
-        new Call(refused.id(), exchange, stats.ofUnreadable(), startedNanos, false, null, null)
+        new Call(
+                        refused.id(),
+                        exchange,
+                        stats.ofUnreadable(),
+                        startedNanos,
+                        false,
+                        null,
+                        null,
+                        0,
+                        false)
                 .answer(refused.error());
     }
 
@@ -136,17 +160,9 @@ final class Call {
         if (failIfDenied(response)) {
             return;
         }
-        int sizeBytes =
-                exchange.replyLarge(out -> {
-                    try {
-                        ResponseCodec.encode(id, response, out);
-                    } catch (IOException e) {
-                        throw new IllegalStateException("writing to memory cannot fail", e);
-                    }
-                });
+        int sizeBytes = exchange.replyLarge(out -> encode(response, true, out));
         stats.answered(System.nanoTime() - startedNanos, false);
         record(response, sizeBytes);
-        exchange.execute(() -> charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
     }
 
     /** As {@link #answerLarge}, or a retriable error while too many responses are unread. */
@@ -170,15 +186,37 @@ final class Call {
     }
 
     private ByteBuffer payload(RpcResponse response) {
-        ByteBuffer payload = PayloadWriter.ofThread().write(id, response);
+        boolean consumed =
+                response instanceof Fetch.Response
+                        || response instanceof FetchBatch.Response
+                        || response instanceof ShareFetch.Response
+                        || response instanceof Search.Response;
+        ByteBuffer payload = PayloadWriter.ofThread().write(out -> encode(response, consumed, out));
         record(response, payload.remaining());
-        if (response instanceof Fetch.Response
-                || response instanceof FetchBatch.Response
-                || response instanceof ShareFetch.Response
-                || response instanceof Search.Response) {
-            charge(QuotaKey.CONSUMER_BYTE_RATE, payload.remaining());
-        }
         return payload;
+    }
+
+    /** Charges the quotas first, so that the response reports the pause that follows it. */
+    private void encode(RpcResponse response, boolean consumed, OutputStream out) {
+        try {
+            if (!exchange.throttle().isActive()) {
+                ResponseCodec.encode(id, response, out);
+                return;
+            }
+            ResponseCodec.encode(
+                    id,
+                    response,
+                    out,
+                    sizeBytes -> {
+                        chargeRequest();
+                        if (consumed) {
+                            charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes);
+                        }
+                        return exchange.throttle().pauseMs();
+                    });
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to memory cannot fail", e);
+        }
     }
 
     private void record(RpcResponse response, int sizeBytes) {
@@ -187,8 +225,18 @@ final class Call {
         }
     }
 
-    /** Counts against the client's quota. */
-    void charge(QuotaKey key, long amount) {
+    /** Charges the request's records and its time so far, unless that is done. */
+    synchronized void chargeRequest() {
+        if (uncharged) {
+            uncharged = false;
+            charge(QuotaKey.REQUEST_PERCENTAGE, System.nanoTime() - startedNanos);
+            if (producedBytes > 0) {
+                charge(QuotaKey.PRODUCER_BYTE_RATE, producedBytes);
+            }
+        }
+    }
+
+    private void charge(QuotaKey key, long amount) {
         exchange.throttle().charge(CLIENT_ID, key, amount);
     }
 

@@ -4,14 +4,11 @@ import io.mlog.inspection.Inspections;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.Samples;
-import io.mlog.model.QuotaKey;
 import io.mlog.protocol.AcceptCorruption;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DescribeDiagnostics;
 import io.mlog.protocol.ForwardGroups;
-import io.mlog.protocol.Produce;
-import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ReadReplica;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.RpcRequest;
@@ -120,9 +117,8 @@ public final class JsonRpc implements JsonService, MetricSource {
             case RequestCodec.Accepted accepted -> {
                 Call call = Call.of(accepted, sizeBytes, exchange, stats, startedNanos);
                 serve(accepted.request(), call);
-                if (exchange.throttle().isActive()
-                        && !(accepted.request() instanceof Authenticate.Request)) {
-                    charge(accepted.request(), call, sizeBytes, System.nanoTime() - startedNanos);
+                if (exchange.throttle().isActive()) {
+                    call.chargeRequest();
                 }
             }
         }
@@ -147,13 +143,6 @@ public final class JsonRpc implements JsonService, MetricSource {
             handlers.serve(request, call);
         } catch (RuntimeException e) {
             call.fail(e);
-        }
-    }
-
-    private static void charge(RpcRequest<?> request, Call call, int sizeBytes, long nanos) {
-        call.charge(QuotaKey.REQUEST_PERCENTAGE, nanos);
-        if (request instanceof Produce.Request || request instanceof ProduceBatch.Request) {
-            call.charge(QuotaKey.PRODUCER_BYTE_RATE, sizeBytes);
         }
     }
 

@@ -1,11 +1,9 @@
 package io.mlog.rpc;
 
-import io.mlog.protocol.ResponseCodec;
-import io.mlog.protocol.RpcResponse;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Writes responses into one piece of memory, one after the other: each response is valid until the
@@ -30,14 +28,9 @@ final class PayloadWriter {
     }
 
     /** The payload; the memory is used again by the next call. */
-    ByteBuffer write(OptionalLong id, RpcResponse response) {
-
+    ByteBuffer write(Consumer<OutputStream> encoder) {
         memory.reset();
-        try {
-            ResponseCodec.encode(id, response, memory);
-        } catch (IOException e) {
-            throw new IllegalStateException("writing to memory cannot fail", e);
-        }
+        encoder.accept(memory);
         ByteBuffer payload = memory.written();
         if (memory.capacity() > KEEP_BYTES) {
             memory = new Memory();

@@ -62,7 +62,7 @@ public final class Quotas {
             this.login = login;
         }
 
-        /** For how long the listener is still to leave the connection unread. */
+        @Override
         public int pauseMs() {
             long until = pausedUntilMs;
             return until == NEVER_PAUSED ? 0 : (int) Math.max(0, until - nowMs.getAsLong());

@@ -97,6 +97,25 @@ final class QuotaTest {
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(PAUSE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"producer_byte_rate, true, false", "consumer_byte_rate, false, true"})
+    void aJsonResponseReportsThePauseThatItCauses(String key, boolean produce, boolean fetch)
+            throws Exception {
+        set(EVERY_CLIENT, key, 10_000.0);
+
+        assertThat(
+                        wire.json(
+                                        "{\"id\":1,\"type\":\"Produce\",\"topic\":\"orders\",\"acks\":2,\"text\":\"%s\"}"
+                                                .formatted("x".repeat(30_000)))
+                                .contains("throttleMs"))
+                .isEqualTo(produce);
+        assertThat(
+                        wire.json(
+                                        "{\"id\":2,\"type\":\"Fetch\",\"topic\":\"orders\",\"partition\":0,\"offset\":0}")
+                                .contains("throttleMs"))
+                .isEqualTo(fetch);
+    }
+
     @Test
     void theTimeSpentOnRequestsIsLimitedToo() throws Exception {
         set(ANONYMOUS, "request_percentage", 0.5);

@@ -14,6 +14,9 @@ public interface Throttle {
      */
     int charge(String clientId, QuotaKey key, long amount);
 
+    /** For how many more ms no request of the connection is read. */
+    int pauseMs();
+
     /**
      * The size for a fetch that wants {@code maxBytes}: no more than a second's quota, so that
      * pauses are short.
