@@ -102,6 +102,29 @@ export async function runbookShows(page, cause) {
   assert.doesNotMatch(await page.locator('.runbook').innerText(), /`|\*\*|\]\(|<!--|^[#|>]/m);
 }
 
+/** The loaded page has buttons for exactly these dialogs. */
+export const offers = (page, ...labels) => page.waitForFunction(expected => {
+  const offered = [...document.querySelectorAll('main button')].map(button => button.textContent).filter(text => text.endsWith('…'));
+  const loaded = document.querySelector('header form > *') && document.querySelector('h1') && !document.querySelector('.loading');
+  return loaded && [...new Set(offered)].join() === expected;
+}, labels.join());
+
+/** Closes the dialog before the broker receives its command. */
+export async function pressAndEscape(page, button, command) {
+  const { promise: held, resolve } = Promise.withResolvers();
+  await page.route(new RegExp(`/api/${command}`), resolve, { times: 1 });
+  await press(page, button);
+  const request = await held;
+  await key(page, 'Escape');
+  await closed(page);
+  await request.continue();
+}
+
+export async function iconLoads(page) {
+  const response = await page.request.get(await page.evaluate(() => document.querySelector('link[rel=icon]').href));
+  assert.match(response.headers()['content-type'], /^image/);
+}
+
 export async function noTable(page) {
   assert.equal(await page.getByRole('table').count(), 0);
 }

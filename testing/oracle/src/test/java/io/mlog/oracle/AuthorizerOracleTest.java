@@ -150,7 +150,7 @@ final class AuthorizerOracleTest {
             boolean open =
                     allowEveryone && !new CoveredResources(acls).containsAll(ResourceType.TOPIC);
             AclRules ours = new AclRules(acls, List.of());
-            assertThat(open || ours.allowWritingSomeTopic(asker(ours, client)))
+            assertThat(open || ours.allowOnSomeTopic(asker(ours, client), Operation.WRITE))
                     .as("%s under %s", client, acls)
                     .isEqualTo(expected == AuthorizationResult.ALLOWED);
         }

@@ -60,6 +60,7 @@ public final class Console implements Pages, AutoCloseable {
     private static final Map<String, Route> ROUTES =
             Map.ofEntries(
                     route("visitor", Kind.READ, ClusterViews::visitor),
+                    route("permissions", Kind.QUESTION, (_, query) -> Permissions.check(query)),
                     route("cluster", Kind.READ, (visit, _) -> ClusterViews.identity(visit)),
                     route("overview", Kind.READ, ClusterViews::overview),
                     route("brokers", Kind.READ, BrokerViews::brokers),

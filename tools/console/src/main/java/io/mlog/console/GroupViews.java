@@ -156,7 +156,7 @@ final class GroupViews {
                             query,
                             COLUMNS,
                             lag -> lag);
-            return new Rows<>(sorted.all(), Listed.of(visit, sorted.rows()));
+            return sorted.with(Listed.of(visit, sorted.rows()));
         }
         Rows<String> page =
                 Rows.of(
@@ -179,7 +179,7 @@ final class GroupViews {
                             lag -> column.equals("records") ? lag.records() : lag.waitingMs());
             lags.sort(query.text("sort").startsWith("-") ? order.reversed() : order);
         }
-        return new Rows<>(page.all() - page.rows().size() + lags.size(), Listed.of(visit, lags));
+        return page.with(Listed.of(visit, lags));
     }
 
     static List<GroupLag> lags(Visit visit, Set<String> groups) {

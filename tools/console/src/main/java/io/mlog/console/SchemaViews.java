@@ -74,7 +74,7 @@ final class SchemaViews {
                                         .briefly(() ->
                                                 registry.latest(subject)
                                                         .map(SubjectVersion::summary)));
-        return new Rows<>(page.all(), page.rows().stream().flatMap(Optional::stream).toList());
+        return page.with(page.rows().stream().flatMap(Optional::stream).toList());
     }
 
     static Subject subject(Visit visit, Query query) {

@@ -60,9 +60,9 @@ final class Authorization {
             return isOpen(operation, type, name) || rules.allow(asker, operation, type, name);
         }
 
-        boolean allowsWritingSomeTopic(AclRules.Asker asker) {
+        boolean allowsOnSomeTopic(AclRules.Asker asker, Operation operation) {
             return (covered != null && !covered.containsAll(ResourceType.TOPIC))
-                    || rules.allowWritingSomeTopic(asker);
+                    || rules.allowOnSomeTopic(asker, operation);
         }
     }
 
@@ -288,9 +288,15 @@ final class Authorization {
         }
 
         @Override
+        public boolean isAccessAdmin() {
+            return Caller.super.isAccessAdmin()
+                    && (!hasAuthentication() || isSuperUser() || hasAclToAlterCluster());
+        }
+
+        @Override
         public void requireAccessAdmin(String action) {
             requireCluster(Operation.ALTER);
-            if (!hasAuthentication() || isSuperUser() || hasAclToAlterCluster()) {
+            if (isAccessAdmin()) {
                 return;
             }
             audit.refused(principal(), host, action, "cluster");
@@ -337,10 +343,15 @@ final class Authorization {
 
         @Override
         public boolean isGrantedSomeTopic() {
+            return isGrantedOnSomeTopic(Operation.WRITE);
+        }
+
+        @Override
+        public boolean isGrantedOnSomeTopic(Operation operation) {
             Indexed index = current();
             return isSuperUser()
                     || config.acls() == SecurityConfig.Acls.OFF
-                    || index.allowsWritingSomeTopic(askerIn(index));
+                    || index.allowsOnSomeTopic(askerIn(index), operation);
         }
 
         @Override

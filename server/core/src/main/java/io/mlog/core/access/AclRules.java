@@ -254,8 +254,8 @@ public final class AclRules {
                 .min(Comparator.comparing(Acl::allow).thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Whether there could be a topic that the asker may write to. */
-    public boolean allowWritingSomeTopic(Asker asker) {
+    /** Whether there could be a topic on which the operation is allowed. */
+    public boolean allowOnSomeTopic(Asker asker, Operation operation) {
         return asker.principals.stream()
                 .flatMap(principal -> byPrincipal.getOrDefault(principal, List.of()).stream())
                 .filter(acl -> acl.resourceType() == ResourceType.TOPIC)
@@ -265,7 +265,7 @@ public final class AclRules {
                     return names(ResourceType.TOPIC)
                                     .verdicts(
                                             asker,
-                                            Operation.WRITE,
+                                            operation,
                                             all ? "" : acl.name(),
                                             acl.prefixed(),
                                             null)

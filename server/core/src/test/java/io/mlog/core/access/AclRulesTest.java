@@ -75,8 +75,8 @@ final class AclRulesTest {
             AclRules.Asker alone =
                     reference.asker(UserGroups.of(user.principal()), Optional.empty());
 
-            assertThat(rules.allowWritingSomeTopic(requester))
-                    .isEqualTo(reference.allowWritingSomeTopic(alone));
+            assertThat(rules.allowOnSomeTopic(requester, Operation.WRITE))
+                    .isEqualTo(reference.allowOnSomeTopic(alone, Operation.WRITE));
             for (int check = 0; check < 300; check++) {
                 String name = "t" + random.nextInt(60);
                 Operation operation = OPERATIONS.get(random.nextInt(3));

@@ -1,7 +1,7 @@
 package io.mlog.schemas.state;
 
+import io.mlog.services.topics.RegistryAccess;
 import java.util.Comparator;
-import java.util.List;
 
 /**
  * The name of a subject. A context is a namespace with its own IDs.
@@ -45,12 +45,7 @@ public record Subject(String context, String name) implements Comparable<Subject
 
     /** The topic whose ACLs apply to this subject. */
     public String topic() {
-        for (String suffix : List.of("-value", "-key")) {
-            if (name.endsWith(suffix) && name.length() > suffix.length()) {
-                return name.substring(0, name.length() - suffix.length());
-            }
-        }
-        return name;
+        return RegistryAccess.topicOf(name);
     }
 
     /**

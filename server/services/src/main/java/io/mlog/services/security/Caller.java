@@ -1,5 +1,6 @@
 package io.mlog.services.security;
 
+import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
@@ -87,6 +88,11 @@ public interface Caller {
     /** Whether the rules leave any topic to write to. */
     boolean isGrantedSomeTopic();
 
+    /** Whether the rules leave any topic for this operation. */
+    default boolean isGrantedOnSomeTopic(Operation operation) {
+        return isGranted(operation, ResourceType.TOPIC, Acl.ANY);
+    }
+
     /** Whether the operation is done also where it is not granted. */
     boolean isOnTrial(Operation operation);
 
@@ -141,6 +147,11 @@ public interface Caller {
     /** {@link #require} on the cluster. */
     default void requireCluster(Operation operation) {
         require(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    }
+
+    /** Whether {@link #requireAccessAdmin} succeeds. Leaves no audit line. */
+    default boolean isAccessAdmin() {
+        return may(Operation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
 
     /**

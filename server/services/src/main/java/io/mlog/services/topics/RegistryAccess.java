@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.security.Caller;
+import java.util.List;
 
 /**
  * The permissions for the schema registry's topic and group. An ACL for all topics is meant for the
@@ -18,6 +19,16 @@ public final class RegistryAccess {
     public static final String PROTOCOL_TYPE = "sr";
 
     private RegistryAccess() {}
+
+    /** The topic whose ACLs apply to a subject, whose name is given without its context. */
+    public static String topicOf(String subject) {
+        for (String suffix : List.of("-value", "-key")) {
+            if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
+                return subject.substring(0, subject.length() - suffix.length());
+            }
+        }
+        return subject;
+    }
 
     /** Whether the caller may write any record to the registry's topic. */
     public static boolean controls(Caller caller, String topic) {

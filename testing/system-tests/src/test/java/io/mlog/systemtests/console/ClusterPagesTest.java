@@ -91,11 +91,7 @@ final class ClusterPagesTest {
                 .miss("Decommission…")
                 .miss("Change…")
                 .accessible();
-        console.asReader("/topics/news/partitions")
-                .press("Reassign replicas…")
-                .fill("Replication factor", "2")
-                .press("Reassign")
-                .see(DENIED);
+        console.asReader("/topics/news/partitions").play("offers");
     }
 
     @Test

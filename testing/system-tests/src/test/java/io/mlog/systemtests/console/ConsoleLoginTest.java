@@ -43,10 +43,7 @@ final class ConsoleLoginTest {
                     .miss("salaries")
                     .follow("news")
                     .see("for all to read");
-            browser.press("Produce record…")
-                    .press("Produce")
-                    .see("User:alice is not allowed")
-                    .press("Close");
+            browser.play("offers").play("refused", "/api/write?topic=news");
             browser.follow("Brokers")
                     .see("not allowed to DESCRIBE")
                     .press("Log out")

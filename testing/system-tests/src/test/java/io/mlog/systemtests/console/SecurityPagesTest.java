@@ -15,6 +15,7 @@ import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.systemtests.harness.LongTest;
 import io.mlog.systemtests.harness.SecureFiles;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -129,7 +130,7 @@ final class SecurityPagesTest {
 
     @Test
     void aDenialLeadsToTheAclThatAllowsIt() throws Exception {
-        console.asReader("/topics/news").press("Produce record…").press("Produce").see(DENIED);
+        console.asReader("/topics/news").play("refused", "/api/write?topic=news");
 
         Browser browser =
                 console.asAdministrator("/console/security/denials")
@@ -313,9 +314,9 @@ final class SecurityPagesTest {
                                     true)),
                     List.of());
             console.asReader("/console/transactions")
-                    .press("Abort " + id)
-                    .press("Abort transaction")
-                    .see(DENIED);
+                    .see(id)
+                    .play("offers")
+                    .play("refused", "/api/abort-transaction?id=" + URLEncoder.encode(id, UTF_8));
 
             Browser browser =
                     console.asAdministrator("/topics/news")

@@ -192,11 +192,11 @@ final class TopicPagesTest {
     @Test
     void onlyAnAdministratorDeletesRecordsAndGroups() throws Exception {
         console.asReader("/topics/news/record?partition=0&offset=1")
-                .press("Delete earlier records…")
-                .fill("Type the topic name to confirm", "news")
-                .press("Delete records")
-                .see(DENIED);
-        console.asReader("/groups?name=readers").press("Delete group…").press("Delete").see(DENIED);
+                .play("offers")
+                .play("refused", "/api/delete-records?topic=news&partition=0&offset=1");
+        console.asReader("/groups?name=readers")
+                .play("offers", "Reset offsets…")
+                .play("refused", "/api/delete-group?group=readers");
 
         TopicPartition old = new TopicPartition("old", 0);
         IntStream.range(0, 5).forEach(each -> admin.produce(old, NewRecord.of("r" + each)));

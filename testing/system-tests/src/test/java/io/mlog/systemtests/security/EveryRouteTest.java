@@ -74,6 +74,7 @@ final class EveryRouteTest {
                     "GET /",
                     "GET /status",
                     "POST /api/visitor",
+                    "POST /api/permissions",
                     "POST /api/cluster",
                     "POST /api/overview",
                     "POST /api/topics",

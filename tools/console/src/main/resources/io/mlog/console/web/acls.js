@@ -90,13 +90,13 @@ const COLUMNS = [
   ['Operation', acl => html`${!acl.allow && html`<span class="late narrow">deny </span>`}${acl.operation.split(/(?<=_)/).map(part => html`${part}<wbr />`)}`, 'word', 'operation'],
   ['Resource', resourceText, 'name', 'resource'],
   ['Client address', acl => (acl.host === '*' ? 'any' : acl.host), 'wide', 'host'],
-  ['Actions', acl => html`<${Action} label="Remove…" name="Remove: ${aclText(acl)}" dialog=${RemoveAcl} acl=${acl} />`, 'actions'],
+  ['Actions', acl => html`<${Action} label="Remove…" name="Remove: ${aclText(acl)}" needs="CHANGE_ACCESS" dialog=${RemoveAcl} acl=${acl} />`, 'actions'],
 ];
 
 export const Acls = () => html`
   <${Answered} answer=${useAnswer('acls', parameters())}>${({ acls, inUse }) => html`
     ${!inUse && html`<p class="finding warning">This broker does not enforce ACLs. Restart the brokers with acls=on to enforce them.</p>`}
-    <div class="tools"><${NameFilter} label="Filter by principal or resource" /><${Action} label="Add ACL…" dialog=${AddAcl} /></div>
+    <div class="tools"><${NameFilter} label="Filter by principal or resource" /><${Action} label="Add ACL…" needs="CHANGE_ACCESS" dialog=${AddAcl} /></div>
     <${PagedTable} label="ACLs" of=${acls} columns=${COLUMNS} id=${aclText}
       empty=${html`<p>${parameters().like ? 'No ACL matches this filter.' : 'No ACLs yet.'}</p>`} />`}
   <//>`;

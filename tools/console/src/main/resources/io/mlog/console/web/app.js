@@ -4,6 +4,7 @@ import { CLIENTS_PATH, LINKS_PATH, PREFIX, RUNBOOK_PATH, SCHEMAS_PATH, SECURITY_
 import { useAnswer } from './api.js';
 import { Clients } from './clients.js';
 import { DeletedTopics } from './deleted-topics.js';
+import { LateErrors } from './dialog.js';
 import { inUtc, livesInUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
@@ -67,7 +68,7 @@ function App() {
       </nav>
       <${Account} ...${visitor} />
     </header>
-    <main id="main" tabindex="-1"><${Visitor.Provider} value=${{ ...visitor, cluster }}>${page(...path)}<//></main>
+    <main id="main" tabindex="-1"><${LateErrors} /><${Visitor.Provider} value=${{ ...visitor, cluster }}>${page(...path)}<//></main>
     <footer class="buttons">
       <span class="quiet">Times are in ${zone()}</span>
       ${!livesInUtc() && html`<button onClick=${switchZone}>${inUtc() ? 'Use local time' : 'Use UTC'}</button>`}
@@ -97,5 +98,7 @@ function jumpToSearch(event) {
 addEventListener('click', followLink);
 addEventListener('keydown', jumpToSearch);
 addEventListener('popstate', () => render(html`<${App} />`, document.body));
+// The browser would resolve the relative address again for each page.
+document.querySelector('link[rel=icon]').href = url('/console/icon.svg');
 document.body.replaceChildren();
 redraw();

@@ -58,7 +58,7 @@ export function Balance() {
   return html`
     <div class="apart history">
       <h2>Balance</h2>
-      ${answer.data?.planned > 0 && answer.data.state !== 'moving' && html`<${Action} label="Apply plan…" dialog=${ApplyPlan} plan=${answer.data} />`}
+      ${answer.data?.planned > 0 && answer.data.state !== 'moving' && html`<${Action} label="Apply plan…" needs="ALTER_CLUSTER" dialog=${ApplyPlan} plan=${answer.data} />`}
     </div>
     <${Answered} answer=${answer}>${plan => html`
       <p>${summary(plan)}</p>

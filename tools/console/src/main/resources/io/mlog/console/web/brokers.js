@@ -74,9 +74,9 @@ export function Broker({ node }) {
   const leaving = plan?.brokers.some(each => each.node === node && each.state === 'leaving');
   return html`
     <${Title} text=${node}>
-      ${leaving && html`<${Action} label="Keep broker…" dialog=${KeepBroker} node=${node} />`}
+      ${leaving && html`<${Action} label="Keep broker…" needs="ALTER_CLUSTER" dialog=${KeepBroker} node=${node} />`}
       ${known.current && !denied && html`
-        <${Action} key="leave" label=${leaving ? 'Finish decommissioning…' : 'Decommission…'} dialog=${Decommission} broker=${known.current} />`}
+        <${Action} key="leave" label=${leaving ? 'Finish decommissioning…' : 'Decommission…'} needs="ALTER_CLUSTER" dialog=${Decommission} broker=${known.current} />`}
     <//>
     <${Answered} answer=${brokers}>${() => html`<p class="quiet">${present ? facts(present) : 'This broker is not a member of the cluster.'}</p>`}<//>
     ${leaving && html`<p class="finding warning">This broker is being decommissioned.</p>`}

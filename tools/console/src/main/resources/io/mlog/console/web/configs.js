@@ -66,7 +66,7 @@ export function TopicConfigs({ topic }) {
     ['Config', config => config.name, 'name'],
     ['Value', config => html`<${Value} ...${config} />`, '', false],
     ['Source', config => config.source, 'wide whole'],
-    ['Actions', config => html`<${Action} label="Change…" name="Change ${config.name}" dialog=${ChangeConfig} topic=${topic} config=${config} />`, 'actions'],
+    ['Actions', config => html`<${Action} label="Change…" name="Change ${config.name}" needs=${['CONFIGURE_TOPIC', topic]} dialog=${ChangeConfig} topic=${topic} config=${config} />`, 'actions'],
   ];
   return html`
     <${Answered} answer=${useAnswer('configs', { topic }, RARELY)}>${configs => (configs.length ? html`
@@ -97,7 +97,7 @@ export function BrokerSettings({ node }) {
     ['Setting', row => html`${row.name}<div class="quiet meaning wide">${row.meaning}</div>`, 'name', 'name'],
     ['Value', row => html`<${Value} ...${row} />`, '', false],
     ['Source', row => SOURCES[row.source] ?? row.source, 'wide whole'],
-    ['Actions', row => row.changeable && html`<${Action} label="Change…" name="Change ${row.name}" dialog=${ChangeSetting} node=${node} setting=${row} />`, 'actions'],
+    ['Actions', row => row.changeable && html`<${Action} label="Change…" name="Change ${row.name}" needs="CONFIGURE_CLUSTER" dialog=${ChangeSetting} node=${node} setting=${row} />`, 'actions'],
   ];
   const group = row => {
     if (row.source !== 'default') return 'Changed settings';

@@ -96,13 +96,13 @@ function Replay({ group, only, onClose }) {
     <//>`;
 }
 
-export const ReplayAction = ({ group }) => html`<${Action} label="Replay dead letters…" dialog=${Replay} group=${group} />`;
+export const ReplayAction = ({ group, topic }) => html`<${Action} label="Replay dead letters…" needs=${['REPLAY', group, topic]} dialog=${Replay} group=${group} />`;
 
 /** Shows nothing for other records. The last header of a name counts, because the original's headers come first. */
 export function DeadLetterUses({ topic, record }) {
   const [origin, partition, offset, group] = ['topic', 'partition', 'offset', 'group']
     .map(name => record.headers.findLast(header => header.key === `__dlq.errors.${name}`)?.value?.text ?? '');
   return /^(?!\.\.?$)[\w.-]{1,249}$/.test(origin) && [partition, offset].every(text => /^\d{1,18}$/.test(text)) && html`
-    ${group && html`<${Action} label="Replay…" dialog=${Replay} group=${group} only=${{ topic, partition: record.partition, offset: record.offset }} />`}
+    ${group && html`<${Action} label="Replay…" needs=${['REPLAY', group, topic]} dialog=${Replay} group=${group} only=${{ topic, partition: record.partition, offset: record.offset }} />`}
     <a href=${recordUrl(origin, { partition, offset })}>Original record</a>`;
 }

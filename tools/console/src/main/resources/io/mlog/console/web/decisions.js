@@ -16,11 +16,11 @@ function Decision({ question }) {
     <${Answered} answer=${useAnswer('check-access', question)}>${({ allowed, cause, acl, sentence }) => html`
       <p class="finding ${allowed ? 'allowed' : 'problem'}" role="status">${sentence}</p>
       ${acl && html`
-        <div class="buttons"><p>Deciding ACL: <strong>${aclText(acl)}</strong></p><${Action} label="Remove this ACL…" dialog=${RemoveAcl} acl=${acl} /></div>`}
+        <div class="buttons"><p>Deciding ACL: <strong>${aclText(acl)}</strong></p><${Action} label="Remove this ACL…" needs="CHANGE_ACCESS" dialog=${RemoveAcl} acl=${acl} /></div>`}
       ${['NO_ACL', 'OTHER_ACLS'].includes(cause) && html`
         <div class="buttons">
           <p>This ACL would allow it: <strong>${aclText(needed)}</strong></p>
-          <${Action} label="Add this ACL…" dialog=${AddAcl} initial=${{ user, operation, resourceType, name }} />
+          <${Action} label="Add this ACL…" needs="CHANGE_ACCESS" dialog=${AddAcl} initial=${{ user, operation, resourceType, name }} />
         </div>`}
       ${!host && ['ACL', 'NO_ACL', 'OTHER_ACLS'].includes(cause) && html`<p class="quiet">Without a client address, ACLs for specific addresses are ignored.</p>`}
       <${Shell}>${mlog('acl check', { ...principalFlag(user), 'member-of': groups.split('\n').map(group => group.trim()), operation, ...resourceFlag(question), host })}<//>`}

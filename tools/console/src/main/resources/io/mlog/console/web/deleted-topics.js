@@ -75,8 +75,8 @@ const columns = entries => [
   ['Kept until', keptUntil, 'word', 'untilMs'],
   ...(entries.some(entry => entry.problem) ? [['Missing or unknown', entry => entry.problem]] : []),
   ['Actions', entry => html`
-    <${Action} label="Restore…" name="Restore ${entry.topic}" dialog=${Restore} entry=${entry} />
-    <${Action} label="Discard…" name="Discard ${entry.topic}" dialog=${Discard} entry=${entry} />`, 'actions'],
+    <${Action} label="Restore…" name="Restore ${entry.topic}" needs=${['UNDELETE', entry.topic]} dialog=${Restore} entry=${entry} />
+    <${Action} label="Discard…" name="Discard ${entry.topic}" needs=${['DELETE_TOPIC', entry.topic]} dialog=${Discard} entry=${entry} />`, 'actions'],
 ];
 
 const DISCARD_COLUMNS = [

@@ -1,13 +1,33 @@
 // The frame of every command.
-import { html, useContext, useLayoutEffect, useRef, useState, Visitor } from './ui.js';
+import { html, useContext, useEffect, useLayoutEffect, useRef, useState, Visitor } from './ui.js';
 import { ClusterName, Problem, Shell } from './parts.js';
+import { usePermission } from './permissions.js';
 
-/** A button that opens a dialog with the other properties; nothing where the console is read-only. */
-export function Action({ label, name, dialog, primary, ...properties }) {
+/** A button that opens a dialog with the other properties; nothing if the console is read-only, or the user lacks what the action `needs`. */
+export const Action = properties => useContext(Visitor).mayChange && html`<${Offer} ...${properties} />`;
+
+function Offer({ label, name, needs, dialog, primary, ...properties }) {
   const [open, setOpen] = useState(false);
-  return useContext(Visitor).mayChange && html`
-    <button class=${primary ? 'primary' : ''} aria-label=${name} onClick=${() => setOpen(true)}>${label}</button>
+  const permitted = usePermission(needs);
+  return html`
+    ${permitted === undefined && html`<span class="loading" hidden />`}
+    ${permitted && html`<button class=${primary ? 'primary' : ''} aria-label=${name} onClick=${() => setOpen(true)}>${label}</button>`}
     ${open && html`<${dialog} ...${properties} onClose=${() => setOpen(false)} />`}`;
+}
+
+/** The errors of commands whose dialogs were already closed. They stay on every page until the user dismisses them. */
+export function LateErrors() {
+  const [errors, setErrors] = useState([]);
+  useEffect(() => {
+    const add = event => setErrors(before => [...before, event]);
+    addEventListener('failed', add);
+    return () => removeEventListener('failed', add);
+  }, []);
+  return errors.map(error => html`
+    <p class="finding problem late-error" role="alert">
+      <span>${error.detail}</span>
+      <button onClick=${() => setErrors(before => before.filter(each => each !== error))}>Dismiss</button>
+    </p>`);
 }
 
 /** The values of a form, a function that gives the properties of the field with a name, and one that sets a value. */
@@ -35,7 +55,8 @@ export function Dialog({ title, verb, run, shell, stays, danger, disabled, onClo
       setState({});
       if (!stays) close();
     } catch (refusal) {
-      setState({ problem: refusal });
+      if (dialog.current?.open) setState({ problem: refusal });
+      else dispatchEvent(new CustomEvent('failed', { detail: `${title}: ${refusal.message}` }));
     }
   }
 

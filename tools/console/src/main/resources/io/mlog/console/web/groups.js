@@ -37,9 +37,9 @@ export function Groups() {
   return html`
     <${Title} text="Consumer groups" />
     <${NameFilter} />
-    <${Answered} answer=${useAnswer('groups', parameters())}>${({ all, rows }) => html`
+    <${Answered} answer=${useAnswer('groups', parameters())}>${({ all, rows, skip }) => html`
       <${PagedTable} label="Consumer groups" columns=${columns(rows)} id=${group => group.name} empty=${none}
-        of=${{ all, rows: rows.map(({ summary, ...more }) => ({ ...summary, ...more })) }} />`}
+        of=${{ all, skip, rows: rows.map(({ summary, ...more }) => ({ ...summary, ...more })) }} />`}
     <//>`;
 }
 
@@ -97,8 +97,8 @@ export function Group({ group }) {
   const answer = useAnswer('group', { group, skip, sort });
   return html`
     <${Title} text=${group}>
-      ${answer.data && html`<${Action} label="Reset offsets…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
-      ${answer.data && html`<${Action} label="Delete group…" dialog=${DeleteGroup} summary=${answer.data.summary} />`}
+      ${answer.data && html`<${Action} label="Reset offsets…" needs=${['RESET_OFFSETS', group, ...answer.data.topics]} dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
+      ${answer.data && html`<${Action} label="Delete group…" needs=${['DELETE_GROUP', group]} dialog=${DeleteGroup} summary=${answer.data.summary} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, state, findings, places, members, events, share, pending, uncommitted }) => html`
       <p class="quiet">${share ? shareVerdict(summary) : verdict(summary)} · ${plural(summary.members, 'member')} · ${state}</p>

@@ -69,8 +69,8 @@ function Link({ name }) {
   const paused = answer.data?.state === 'paused';
   return html`
     <${Title} text="Link ${name}">
-      ${paused && html`<${Action} label="Resume…" dialog=${Resume} link=${name} />`}
-      ${!paused && answer.data?.awaitsCutover && html`<${Action} label="Pause…" dialog=${Pause} link=${name} />`}
+      ${paused && html`<${Action} label="Resume…" needs="ALTER_CLUSTER" dialog=${Resume} link=${name} />`}
+      ${!paused && answer.data?.awaitsCutover && html`<${Action} label="Pause…" needs="ALTER_CLUSTER" dialog=${Pause} link=${name} />`}
     <//>
     <${Answered} answer=${answer}>${link => html`
       <p class="quiet">${summary(link)}</p>

@@ -59,12 +59,12 @@ const COLUMNS = [
   ...LIMITS.map(([name, heading, , format], at) =>
     [heading, ({ limits }) => (name in limits ? format(limits[name]) : '–'), at === 2 ? 'number wide' : 'number', name]),
   ['Actions', quota => html`
-    <${Action} label="Change…" name="Change the quota of ${titleOf(quota)}" dialog=${SetQuota} quota=${quota} />
-    <${Action} label="Remove…" name="Remove the quota of ${titleOf(quota)}" dialog=${RemoveQuota} quota=${quota} />`, 'actions'],
+    <${Action} label="Change…" name="Change the quota of ${titleOf(quota)}" needs="CONFIGURE_CLUSTER" dialog=${SetQuota} quota=${quota} />
+    <${Action} label="Remove…" name="Remove the quota of ${titleOf(quota)}" needs="CONFIGURE_CLUSTER" dialog=${RemoveQuota} quota=${quota} />`, 'actions'],
 ];
 
 export const Quotas = () => html`
   <${Answered} answer=${useAnswer('quotas', parameters())}>${quotas => html`
-    <div class="tools"><p class="quiet">Each broker enforces a quota separately.</p><${Action} label="Add quota…" dialog=${SetQuota} /></div>
+    <div class="tools"><p class="quiet">Each broker enforces a quota separately.</p><${Action} label="Add quota…" needs="CONFIGURE_CLUSTER" dialog=${SetQuota} /></div>
     <${PagedTable} label="Quotas" of=${quotas} columns=${COLUMNS} id=${titleOf} empty=${html`<p>No quotas yet.</p>`} />`}
   <//>`;

@@ -45,7 +45,7 @@ const COLUMNS = [
   ['Adding', ({ move }) => move.adding.join(', ') || '–', 'word'],
   ['Removing', ({ move }) => move.removing.join(', ') || '–', 'wide word'],
   ['Copied', progress, 'whole', 'percent'],
-  ['Actions', row => html`<${Action} label="Cancel…" name="Cancel the reassignment of ${nameOf(row)}" dialog=${Cancel} move=${row.move} />`, 'actions'],
+  ['Actions', row => html`<${Action} label="Cancel…" name="Cancel the reassignment of ${nameOf(row)}" needs="ALTER_CLUSTER" dialog=${Cancel} move=${row.move} />`, 'actions'],
 ];
 
 /** Those of a `topic`, or else of the cluster; nothing if there are none. */

@@ -86,8 +86,8 @@ function Uses({ topic, record }) {
   const editable = record.decoded.value?.schemaId === null ? { ...record, decoded: {} } : record;
   return html`
     <div class="buttons">
-      ${whole && html`<${Action} label="Edit and resend…" dialog=${WriteRecord} topic=${topic} record=${editable} />`}
-      ${offset > 0 && html`<${Action} label="Delete earlier records…" dialog=${DeleteRecords} topic=${topic} partition=${partition} offset=${offset} />`}
+      ${whole && html`<${Action} label="Edit and resend…" needs=${['PRODUCE', topic]} dialog=${WriteRecord} topic=${topic} record=${editable} />`}
+      ${offset > 0 && html`<${Action} label="Delete earlier records…" needs=${['DELETE_RECORDS', topic]} dialog=${DeleteRecords} topic=${topic} partition=${partition} offset=${offset} />`}
       <${DeadLetterUses} topic=${topic} record=${record} />
       <a href=${recordUrl(topic, record, view())}>Permalink</a>
       ${value && html`

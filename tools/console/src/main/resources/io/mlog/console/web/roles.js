@@ -34,13 +34,13 @@ const COLUMNS = [
   ['Role', ({ role }) => html`<a href=${securityUrl('acls', { like: `Role:${role}` })} title="View the ACLs of this role">${role}</a>`, 'name', 'role'],
   ['Member', ({ member }) => member, 'name', 'member'],
   ['Actions', ({ role, member }) => html`
-    <${Action} label="Add another…" name="Add another member to ${role}, besides ${member}" dialog=${AddMember} existing=${role} />
-    <${Action} label="Remove…" name="Remove ${member} from ${role}" dialog=${RemoveMember} role=${role} member=${member} />`, 'actions'],
+    <${Action} label="Add another…" name="Add another member to ${role}, besides ${member}" needs="CHANGE_ACCESS" dialog=${AddMember} existing=${role} />
+    <${Action} label="Remove…" name="Remove ${member} from ${role}" needs="CHANGE_ACCESS" dialog=${RemoveMember} role=${role} member=${member} />`, 'actions'],
 ];
 
 export const Roles = () => html`
   <${Answered} answer=${useAnswer('roles', parameters())}>${members => html`
-    <div class="tools"><${NameFilter} label="Filter by role or member" /><${Action} label="Add member…" dialog=${AddMember} /></div>
+    <div class="tools"><${NameFilter} label="Filter by role or member" /><${Action} label="Add member…" needs="CHANGE_ACCESS" dialog=${AddMember} /></div>
     <${PagedTable} label="Roles" of=${members} columns=${COLUMNS} id=${({ role, member }) => JSON.stringify([role, member])}
       empty=${html`<p>${parameters().like ? 'No role matches this filter.' : 'No roles yet. A role gives its ACLs to several users and groups.'}</p>`} />`}
   <//>`;

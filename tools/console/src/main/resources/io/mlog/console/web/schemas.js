@@ -35,7 +35,7 @@ const NoSchemas = () => html`
 function Subjects() {
   const none = parameters().like ? html`<p>No subject matches this filter.</p>` : html`<${NoSchemas} />`;
   return html`
-    <${Title} text="Schemas"><${Action} label="Register schema…" dialog=${RegisterSchema} /><//>
+    <${Title} text="Schemas"><${Action} label="Register schema…" needs="REGISTER_SCHEMA" dialog=${RegisterSchema} /><//>
     <${NameFilter} />
     <${Answered} answer=${useAnswer('schemas', parameters(), RARELY)}>${subjects => html`
       <${PagedTable} label="Subjects" of=${subjects} columns=${COLUMNS} id=${row => row.subject} empty=${none} />`}
@@ -114,9 +114,9 @@ function Subject({ subject }) {
   const answer = useAnswer('subject', { subject, version: parameters().version }, RARELY);
   return html`
     <${Title} text=${subject}>
-      ${answer.data && html`<${Action} label="Register new version…" dialog=${RegisterSchema} subject=${subject} base=${answer.data.schema} />`}
-      ${answer.data && html`<${Action} label="Change compatibility…" dialog=${ChangeCompatibility} subject=${subject} level=${answer.data.level} />`}
-      ${answer.data && html`<${Action} label="Delete version…" dialog=${DeleteVersion} subject=${subject} version=${answer.data.version} versions=${answer.data.versions} />`}
+      ${answer.data && html`<${Action} label="Register new version…" needs=${['REGISTER_SCHEMA', subject]} dialog=${RegisterSchema} subject=${subject} base=${answer.data.schema} />`}
+      ${answer.data && html`<${Action} label="Change compatibility…" needs=${['CONFIGURE_SUBJECT', subject]} dialog=${ChangeCompatibility} subject=${subject} level=${answer.data.level} />`}
+      ${answer.data && html`<${Action} label="Delete version…" needs=${['DELETE_SCHEMA', subject]} dialog=${DeleteVersion} subject=${subject} version=${answer.data.version} versions=${answer.data.versions} />`}
     <//>
     <${Answered} answer=${answer}>${found => html`<${Versions} subject=${subject} ...${found} />`}<//>`;
 }

@@ -50,13 +50,13 @@ const USER_COLUMNS = [
   ['User', ({ name }) => html`<a href=${securityUrl('acls', { like: `User:${name}` })} title="View the ACLs of this user">${name}</a>`, 'name', 'name'],
   ['Mechanisms', ({ mechanisms }) => mechanisms.join(', '), 'wide'],
   ['Actions', ({ name }) => html`
-    <${Action} label="Password…" name="Change the password of ${name}" dialog=${SetUser} existing=${name} />
-    <${Action} label="Delete…" name="Delete ${name}" dialog=${DeleteUser} user=${name} />`, 'actions'],
+    <${Action} label="Password…" name="Change the password of ${name}" needs=${['CHANGE_ACCESS', name]} dialog=${SetUser} existing=${name} />
+    <${Action} label="Delete…" name="Delete ${name}" needs=${['CHANGE_ACCESS', name]} dialog=${DeleteUser} user=${name} />`, 'actions'],
 ];
 
 const Users = () => html`
   <${Answered} answer=${useAnswer('users', parameters())}>${users => html`
-    <div class="tools"><${NameFilter} /><${Action} label="Create user…" dialog=${SetUser} /></div>
+    <div class="tools"><${NameFilter} /><${Action} label="Create user…" needs="CHANGE_ACCESS" dialog=${SetUser} /></div>
     <${PagedTable} label="Users" of=${users} columns=${USER_COLUMNS} id=${user => user.name}
       empty=${html`<p>${parameters().like ? 'No user matches this filter.' : 'No user has a password.'}</p>`} />`}
   <//>`;

@@ -88,7 +88,7 @@ function DeadLetters({ group, pending, totals: { deadLetters: state, deadLetterT
     <p>Records that are rejected or reach the delivery limit ${fate(state, name, waits)}.</p>
     ${pending && html`<p>Pending dead letters: ${pendingText(pending)}</p>`}
     <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
-    ${name && state !== 'MISSING' && html`<div class="buttons"><${ReplayAction} group=${group} /></div>`}
+    ${name && state !== 'MISSING' && html`<div class="buttons"><${ReplayAction} group=${group} topic=${name} /></div>`}
     ${remedy && html`<p>To keep them, run:</p><${Shell}>${remedy}<//>`}`;
 }
 

@@ -80,8 +80,7 @@ export function Table({ label, columns, rows, id, paged }) {
 /** A table with a heading; nothing if it has no rows. */
 export const Section = ({ label, ...table }) => table.rows.length > 0 && html`<h2>${label}</h2><${Table} label=${label} ...${table} />`;
 
-export function Paging({ of: { all, rows } }) {
-  const skip = Number(parameters().skip ?? 0);
+export function Paging({ of: { all, rows, skip } }) {
   return rows.length < all && html`
     <p class="buttons">
       <span class="quiet">${number(skip + 1)} to ${number(skip + rows.length)} of ${number(all)}</span>

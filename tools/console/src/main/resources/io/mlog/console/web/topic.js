@@ -36,7 +36,7 @@ export function Topic({ topic, tab }) {
   const link = useAnswer('topic-link', { topic }, { everyMs: 15_000 }).data?.link;
   return html`
     <${Title} text=${topic}>
-      ${answer.data?.internal === false && link?.writable !== false && html`<${Action} label="Produce record…" dialog=${WriteRecord} topic=${topic} />`}
+      ${answer.data?.internal === false && link?.writable !== false && html`<${Action} label="Produce record…" needs=${['PRODUCE', topic]} dialog=${WriteRecord} topic=${topic} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, findings, internal }) => html`
       <p class="quiet">${totals(summary)}</p>
@@ -74,7 +74,7 @@ const partitionColumns = (topic, groups, writable, tiered) => [
   [tiered ? 'Local size' : 'Size', ({ log }) => log && bytes(log.bytes), 'number wide', 'bytes'],
   ...(tiered ? REMOTE_COLUMNS : []),
   ['Actions', ({ partition, log }) => writable && log?.end > log?.start && html`
-    <${Action} label="Delete records…" name="Delete records of partition ${partition}" dialog=${DeleteRecords}
+    <${Action} label="Delete records…" name="Delete records of partition ${partition}" needs=${['DELETE_RECORDS', topic]} dialog=${DeleteRecords}
       topic=${topic} partition=${partition} log=${log} />`, 'actions wide'],
 ];
 
@@ -87,7 +87,7 @@ function Partitions({ topic, summary, internal, readOnly }) {
         ? html`<${Table} label="Consumer groups" columns=${groupColumns(readers.rows)} rows=${readers.rows} id=${row => row.name} />`
         : html`<p>No consumer group has committed an offset for this topic.</p>`}
       ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
-      <div class="apart history"><h2>Partitions</h2><${Action} label="Reassign replicas…" dialog=${Reassign} summary=${summary} /></div>
+      <div class="apart history"><h2>Partitions</h2><${Action} label="Reassign replicas…" needs="ALTER_CLUSTER" dialog=${Reassign} summary=${summary} /></div>
       <${PagedTable} label="Partitions" of=${partitions} id=${row => row.partition}
         columns=${partitionColumns(topic, readers.rows, !internal && !readOnly, partitions.rows.some(row => row.log?.remote))} />`}
     <//>`;
@@ -101,8 +101,8 @@ function Settings({ topic, summary, internal, readOnly }) {
   return html`
     ${!internal && html`
       <div class="buttons">
-        ${!readOnly && html`<${Action} label="Add partitions…" dialog=${AddPartitions} summary=${summary} />`}
-        <${Action} label="Delete topic…" dialog=${DeleteTopic} summary=${summary} />
+        ${!readOnly && html`<${Action} label="Add partitions…" needs=${['ADD_PARTITIONS', topic]} dialog=${AddPartitions} summary=${summary} />`}
+        <${Action} label="Delete topic…" needs=${['DELETE_TOPIC', topic]} dialog=${DeleteTopic} summary=${summary} />
       </div>`}
     <${TopicConfigs} topic=${topic} />`;
 }

@@ -36,7 +36,7 @@ const columns = topics => [
   ['Cleanup policy', topic => topic.retention?.cleanupPolicy ?? '–', 'wide word', 'cleanupPolicy'],
 ];
 
-export const NewTopic = () => html`<${Action} label="Create topic…" dialog=${CreateTopic} />`;
+export const NewTopic = () => html`<${Action} label="Create topic…" needs="CREATE_TOPIC" dialog=${CreateTopic} />`;
 
 export const NoTopics = () => html`
   <p>No topics yet. Create a topic, or produce a record to create one automatically:</p>

@@ -36,7 +36,7 @@ const COLUMNS = [
   ['Times out in', row => (row.timeoutInMs === null ? '–' : duration(row.timeoutInMs)), 'number wide', 'timeoutInMs'],
   ['Producer ID', row => row.producerId, 'number wide', 'producerId'],
   ['Actions', row => ['Ongoing', 'Hanging'].includes(row.state) && html`
-    <${Action} label="Abort…" name="Abort ${titleOf(row)}" dialog=${Abort} transaction=${row} />`, 'actions'],
+    <${Action} label="Abort…" name="Abort ${titleOf(row)}" needs=${row.id === null ? 'ALTER_CLUSTER' : ['ABORT_TRANSACTION', row.id]} dialog=${Abort} transaction=${row} />`, 'actions'],
 ];
 
 export function Transactions() {
