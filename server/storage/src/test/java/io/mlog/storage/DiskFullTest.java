@@ -247,6 +247,37 @@ class DiskFullTest {
     }
 
     @Test
+    void aDiskStaysFullUntilTheRejectedBatchWouldFit() throws IOException {
+        MemoryFileStore store = new MemoryFileStore(() -> 0);
+        store.createDirectories(Path.of("/d"));
+        store.faults().capacityBytes(1500);
+        DiskSpace space = new DiskSpace(store, Path.of("/d"), 1000);
+        assertThat(space.shareOf("orders").take(900, 0)).isFalse();
+
+        space.measure();
+        assertThat(space.full()).isTrue();
+
+        store.faults().capacityBytes(1900);
+        space.measure();
+        assertThat(space.full()).isFalse();
+    }
+
+    @Test
+    void aBatchThatFitsIsAcceptedAfterALargerOneWasRejected() throws IOException {
+        MemoryFileStore store = new MemoryFileStore(() -> 0);
+        store.createDirectories(Path.of("/d"));
+        store.faults().capacityBytes(1500);
+        DiskSpace space = new DiskSpace(store, Path.of("/d"), 1000);
+        DiskShare share = space.shareOf("orders");
+        assertThat(share.take(900, 0)).isFalse();
+
+        assertThat(share.take(100, DiskShare.RETRY_MS)).isTrue();
+        space.measure();
+
+        assertThat(space.full()).isFalse();
+    }
+
+    @Test
     void theBrokersOwnTopicsGrowIntoTheMarginAndLeaveWhatTheMetadataLogAndTheirCompactionNeed()
             throws IOException {
         MemoryFileStore store = new MemoryFileStore(() -> 0);

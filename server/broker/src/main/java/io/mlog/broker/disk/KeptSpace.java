@@ -104,7 +104,7 @@ final class KeptSpace implements DiskSpace.Reclaimer {
     Set<TopicId> wouldDrop(Map<TopicId, Long> sizes) throws IOException {
         List<Entry> entries = new ArrayList<>(kept.exclusively(this::droppable));
         sizes.forEach((id, bytes) -> entries.add(new Entry(id, "", List.of(), bytes)));
-        return select(entries, disk.shortageBytes(sum(entries), 0)).stream()
+        return select(entries, disk.shortageBytes(sum(entries), disk.rejectedBytes())).stream()
                 .map(Entry::id)
                 .filter(sizes::containsKey)
                 .collect(Collectors.toSet());

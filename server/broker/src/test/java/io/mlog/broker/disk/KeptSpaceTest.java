@@ -103,6 +103,20 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
     }
 
     @Test
+    void aTopicWouldGoForARejectedBatchEvenIfTheHeadroomIsOutOfReach() throws IOException {
+        KeptSpace space = KeptSpace.of(directory, metadata::image);
+        Map<TopicId, Long> sizes = Map.of(topic(1).topicId(), 200L);
+        fill(2, 300);
+        disk.faults().capacityBytes(disk.usedBytes() + 100);
+        directory.diskSpace().measure();
+        assertThat(space.wouldDrop(sizes)).isEmpty();
+
+        assertThat(directory.diskSpace().shareOf("orders").take(150, 0)).isFalse();
+
+        assertThat(space.wouldDrop(sizes)).containsExactly(topic(1).topicId());
+    }
+
+    @Test
     void anOlderEntryStaysIfALargerOneMustGoAnyway() throws IOException {
         KeptSpace space = KeptSpace.of(directory, metadata::image);
         fill(1, 3);

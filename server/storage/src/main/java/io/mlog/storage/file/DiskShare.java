@@ -24,6 +24,9 @@ public final class DiskShare {
     private final AtomicLong measuredAtMs = new AtomicLong(Long.MIN_VALUE);
     private volatile boolean full;
 
+    /** The size of the rejected append that has made the share full, or else 0. */
+    private volatile long rejectedBytes;
+
     /**
      * A share of {@code disk}.
      *
@@ -46,8 +49,16 @@ public final class DiskShare {
         return full;
     }
 
+    long rejectedBytes() {
+        return rejectedBytes;
+    }
+
+    /** The share stays full while the rejected append would be rejected again. */
     void measured(long usableBytes) {
-        full = usableBytes <= keptBytes;
+        full = usableBytes <= keptBytes || usableBytes - rejectedBytes < keptBytes;
+        if (!full) {
+            rejectedBytes = 0;
+        }
     }
 
     /** Whether a compaction is worth a try, as of the last measurement. */
@@ -80,7 +91,8 @@ public final class DiskShare {
             full = true;
             return false;
         }
-        boolean fits = !full && disk.take(bytes) >= keptBytes;
+        boolean fits = disk.take(bytes) >= keptBytes;
+        rejectedBytes = fits ? 0 : bytes;
         full = !fits;
         return fits;
     }

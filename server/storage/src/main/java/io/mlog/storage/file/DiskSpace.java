@@ -70,6 +70,11 @@ public final class DiskSpace {
         return records.full();
     }
 
+    /** The size of the append for which records are rejected at present, or else 0. */
+    public long rejectedBytes() {
+        return records.rejectedBytes();
+    }
+
     /** The capacity as of the last measurement. Costs nothing. */
     public Capacity capacity() {
         return capacity;
