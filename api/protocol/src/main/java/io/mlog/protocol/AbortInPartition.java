@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Aborts a hanging transaction in one partition, bypassing the coordinator. Check {@link
  * ListTransactions} first: a coordinator that knows the transaction can still commit it in the
@@ -13,13 +15,10 @@ public final class AbortInPartition {
      *
      * @param firstOffset where the open transaction begins
      */
+    @Sent(to = Destination.LEADER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String topic, @Default int partition, long firstOffset)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The abort marker has been committed.

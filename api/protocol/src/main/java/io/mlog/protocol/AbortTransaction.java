@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Aborts the ongoing transaction of a transactional ID in all its partitions, as if it had timed
  * out.
@@ -8,12 +10,9 @@ public final class AbortTransaction {
     private AbortTransaction() {}
 
     /** The request. */
-    public record Request(String transactionalId) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.TransactionalId(Operation.WRITE)
+    public record Request(String transactionalId) implements RpcRequest<Response> {}
 
     /**
      * The coordinator has decided to abort the transaction.

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.OffsetGap;
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -17,13 +18,10 @@ public final class AcceptCorruption {
      *
      * @param force whether to continue although a replica or the remote store is unreachable
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String topic, int partition, @OmitDefault boolean force)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The response.

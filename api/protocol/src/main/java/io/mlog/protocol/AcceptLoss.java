@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Accepts that a share group has lost records. A broker acts on the metadata and on the partitions
  * that it leads, so clients send the request to every broker.
@@ -13,13 +15,10 @@ public final class AcceptLoss {
      * @param unreadable true to reject the records of the finding UNREADABLE_RECORDS if their next
      *     read fails too; false to end the finding DELETED_BEFORE_DELIVERY
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Group(Operation.DELETE)
     public record Request(String group, @OmitDefault boolean unreadable)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The response.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -15,6 +16,8 @@ public final class AcceptMissingOffsets {
      *
      * @param dryRun whether to plan the cutover instead of starting it
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name,
             @OmitDefault List<String> topics,
@@ -35,11 +38,6 @@ public final class AcceptMissingOffsets {
                     topics,
                     noFence,
                     timeoutMs);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

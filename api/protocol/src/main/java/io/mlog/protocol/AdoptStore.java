@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -11,12 +12,9 @@ public final class AdoptStore {
     private AdoptStore() {}
 
     /** The request. With {@code dryRun}, nothing is changed. */
-    public record Request(@OmitDefault boolean dryRun) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
+    public record Request(@OmitDefault boolean dryRun) implements RpcRequest<Response> {}
 
     /** What the adoption gives up, as sentences for the operator. */
     public record Response(@OmitDefault List<String> losses) implements RpcResponse {

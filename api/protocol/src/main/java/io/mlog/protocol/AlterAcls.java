@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Acl;
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -12,16 +13,13 @@ public final class AlterAcls {
     private AlterAcls() {}
 
     /** The request. The changes are applied atomically, removals first. */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(@Default List<Acl> add, @Default List<Acl> remove)
             implements RpcRequest<Response> {
         public Request {
             add = List.copyOf(add);
             remove = List.copyOf(remove);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

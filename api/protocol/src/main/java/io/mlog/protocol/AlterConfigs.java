@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,6 +18,7 @@ public final class AlterConfigs {
      * @param group the group whose configs to change
      * @param configs the new values by name; no value (null in JSON) removes the override
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
     public record Request(
             Optional<String> node,
             Optional<String> group,
@@ -25,8 +29,10 @@ public final class AlterConfigs {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            group.ifPresentOrElse(
+                    name -> access.require(Operation.ALTER_CONFIGS, ResourceType.GROUP, name),
+                    () -> access.requireCluster(Operation.ALTER_CONFIGS));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -18,6 +19,7 @@ public final class AlterLink {
      * @param exclude one empty pattern removes all exclusions
      * @param resume also restarts the stopped partitions
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
     public record Request(
             String name,
             @OmitDefault List<String> from,
@@ -51,8 +53,13 @@ public final class AlterLink {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            CreateLink.authorize(
+                    access,
+                    !from.isEmpty()
+                            || !properties.isEmpty()
+                            || !topics.isEmpty()
+                            || !exclude.isEmpty());
         }
 
         /** Without the properties, which contain secrets. */

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import java.util.List;
@@ -18,17 +19,14 @@ public final class AlterQuota {
      * @param set numbers for {@code producer_byte_rate}, {@code consumer_byte_rate} or {@code
      *     request_percentage}
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER_CONFIGS)
     public record Request(
             QuotaEntity entity, @Default Map<QuotaKey, Double> set, @Default List<QuotaKey> remove)
             implements RpcRequest<Response> {
         public Request {
             set = Map.copyOf(set);
             remove = List.copyOf(remove);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -45,6 +45,8 @@ public final class AlterResources {
      *
      * @param validateOnly whether to only check each change against the current state
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Nothing("The services check each change.")
     public record Request(List<Change> changes, @OmitDefault boolean validateOnly)
             implements RpcRequest<Response> {
         public Request {
@@ -52,11 +54,6 @@ public final class AlterResources {
                     changes.size() <= MAX_CHANGES,
                     "field 'changes' has more than " + MAX_CHANGES + " elements");
             changes = List.copyOf(changes);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

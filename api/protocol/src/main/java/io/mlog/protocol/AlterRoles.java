@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Acl;
+import io.mlog.model.Operation;
 import io.mlog.model.RoleMember;
 import java.util.List;
 
@@ -16,6 +17,8 @@ public final class AlterRoles {
      *
      * @param validateOnly whether to only check the changes
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             @Default List<RoleMember> add,
             @Default List<RoleMember> remove,
@@ -28,11 +31,6 @@ public final class AlterRoles {
             remove = List.copyOf(remove);
             addAcls = List.copyOf(addAcls);
             removeAcls = List.copyOf(removeAcls);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

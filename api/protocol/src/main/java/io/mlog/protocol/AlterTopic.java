@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,6 +17,7 @@ public final class AlterTopic {
      * @param partitions the new, higher partition count; empty to leave it unchanged
      * @param configs the new values by name; no value (null in JSON) restores the default
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
     public record Request(
             String topic,
             @RejectNull @Between(min = 1) OptionalInt partitions,
@@ -24,8 +28,13 @@ public final class AlterTopic {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            if (partitions.isPresent()) {
+                access.require(Operation.ALTER, ResourceType.TOPIC, topic);
+            }
+            if (!configs.isEmpty()) {
+                access.require(Operation.ALTER_CONFIGS, ResourceType.TOPIC, topic);
+            }
         }
     }
 

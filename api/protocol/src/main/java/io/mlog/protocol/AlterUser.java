@@ -2,6 +2,7 @@ package io.mlog.protocol;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
 import io.mlog.model.ScramMechanism;
 import java.util.List;
 
@@ -42,14 +43,11 @@ public final class AlterUser {
     }
 
     /** The request. The credentials replace all existing ones; an empty list deletes the user. */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String user, List<Salted> credentials) implements RpcRequest<Response> {
         public Request {
             credentials = List.copyOf(credentials);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

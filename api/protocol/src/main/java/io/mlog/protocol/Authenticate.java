@@ -35,14 +35,11 @@ public final class Authenticate {
      * @param token the SASL message
      * @param onBehalfOf only for brokers, which may send it in any step
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.CHANGE)
+    @Requires.Nothing("A client needs it to begin.")
     public record Request(
             String mechanism, Bytes token, @RejectNull Optional<OnBehalfOf> onBehalfOf)
             implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
         /** Omits the token, which may contain a password. */
         @Override
         public String toString() {

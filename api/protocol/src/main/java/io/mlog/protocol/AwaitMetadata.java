@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Waits until the broker has applied the metadata log entry at {@code index}. Brokers send it to
  * each other.
@@ -14,6 +16,8 @@ public final class AwaitMetadata {
     private AwaitMetadata() {}
 
     /** The request. */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.DESCRIBE)
     public record Request(
             @Between(min = 0) long index,
             @Default("AwaitMetadata.MAX_WAIT_MS") @Between(min = 1, max = MAX_WAIT_MS)
@@ -22,11 +26,6 @@ public final class AwaitMetadata {
         public Request {
             Range.check("index", index, 0, Long.MAX_VALUE);
             Range.check("timeoutMs", timeoutMs, 1, MAX_WAIT_MS);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 
@@ -24,6 +25,8 @@ public final class AwaitRecords {
      *     {@code begin}
      * @param uncommitted whether records of open transactions count; applies with {@code begin}
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Topic(value = Operation.READ, field = "partitions.topic")
     public record Request(
             @OmitDefault boolean begin,
             List<PartitionOffset> partitions,
@@ -34,11 +37,6 @@ public final class AwaitRecords {
         public Request {
             partitions = List.copyOf(partitions);
             Range.check("maxWaitMs", maxWaitMs, 0, Range.MAX_WAIT_MS);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,13 +21,10 @@ public final class BackUpCluster {
      * @param run from the previous response; 0 or an unknown value starts a new run
      * @param allTopics whether to back up, from now on, every topic that does not opt out
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(@OmitDefault long run, @OmitDefault boolean allTopics)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The progress.

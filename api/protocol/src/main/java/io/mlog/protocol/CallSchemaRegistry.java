@@ -19,17 +19,14 @@ public final class CallSchemaRegistry {
      * @param body JSON, or empty
      * @param onBehalfOf set only by a broker that forwards a change
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Nothing("The registry checks each subject.")
     public record Request(
             @Default("\"GET\"") String method,
             String uri,
             @Default("\"\"") String body,
             @RejectNull Optional<Authenticate.OnBehalfOf> onBehalfOf)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /** The HTTP status and the JSON body, also of an error. */
     public record Response(int status, String body) implements RpcResponse {

@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /** Stops decommissioning a broker. Reassignments that have begun still finish. */
 public final class CancelLeave {
     private CancelLeave() {}
@@ -9,12 +11,9 @@ public final class CancelLeave {
      *
      * @param node the broker's node ID
      */
-    public record Request(String node) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
+    public record Request(String node) implements RpcRequest<Response> {}
 
     /**
      * The result.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 
@@ -19,6 +20,8 @@ public final class ChangeKeptFiles {
      * @param copy ranges of the prepared retention entry, which their holders first copy
      * @param discard an entry is ignored unless the broker has set it aside under that name
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.CHANGE, by = Sender.BROKER)
+    @Requires.Cluster(Operation.CLUSTER_ACTION)
     public record Request(
             long index,
             @OmitDefault List<TopicId> prepare,
@@ -29,11 +32,6 @@ public final class ChangeKeptFiles {
             prepare = List.copyOf(prepare);
             copy = List.copyOf(copy);
             discard = List.copyOf(discard);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

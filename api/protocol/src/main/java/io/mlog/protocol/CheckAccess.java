@@ -16,6 +16,8 @@ public final class CheckAccess {
      * @param principal {@code User:NAME}
      * @param host the client's IP address; if empty, only ACLs for all hosts apply
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
     public record Request(
             String principal,
             Optional<String> host,
@@ -28,11 +30,6 @@ public final class CheckAccess {
                     Principals.isWellFormed(principal),
                     "field 'principal' is not of the form User:NAME");
             AccessFields.checkAttempt(host, operation);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

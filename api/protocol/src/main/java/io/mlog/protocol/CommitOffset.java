@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -20,6 +21,9 @@ public final class CommitOffset {
      *     rejected while the group has members
      * @param metadata text that is stored with the offset
      */
+    @Sent(to = Destination.COORDINATOR, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Group(value = Operation.READ, field = "consumerId")
+    @Requires.Topic(Operation.READ)
     public record Request(
             String topic,
             int partition,
@@ -46,11 +50,6 @@ public final class CommitOffset {
         /** A commit by a consumer that is not a member. */
         public Request(String topic, int partition, String consumerId, long offset) {
             this(topic, partition, consumerId, offset, Optional.empty());
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
 
         @Override

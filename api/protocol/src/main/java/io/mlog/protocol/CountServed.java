@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -10,12 +11,9 @@ public final class CountServed {
     private CountServed() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The count.

@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Map;
 
@@ -22,6 +24,7 @@ public final class CreateLink {
      * @param acceptUnenforcedAcls whether to copy from a source that enforces ACLs although this
      *     cluster does not
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
     public record Request(
             String name,
             List<String> from,
@@ -40,8 +43,8 @@ public final class CreateLink {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            CreateLink.authorize(access, true);
         }
 
         /** Without the properties, which contain secrets. */
@@ -72,6 +75,16 @@ public final class CreateLink {
             summary = List.copyOf(summary);
             problems = List.copyOf(problems);
             warnings = List.copyOf(warnings);
+        }
+    }
+
+    /** A link copies the ACLs of its source for as long as a topic follows that source. */
+    static void authorize(AccessCheck access, boolean choosesSource) {
+        if (choosesSource) {
+            access.requireAccessAdmin(
+                    "choose the source or the topics of a link, which copies ACLs");
+        } else {
+            access.requireCluster(Operation.ALTER);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ public final class CreateTopic {
      * @param partitions if empty, the setting {@code default-partitions}
      * @param configs the topic configs by name
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.ClusterOrTopic(Operation.CREATE)
     public record Request(
             String topic,
             @RejectNull @Between(min = 1) OptionalInt replicaCount,
@@ -27,11 +30,6 @@ public final class CreateTopic {
             implements RpcRequest<Response> {
         public Request {
             configs = Map.copyOf(configs);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

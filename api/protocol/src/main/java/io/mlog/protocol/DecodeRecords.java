@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -18,6 +19,8 @@ public final class DecodeRecords {
      *
      * @param maxBytes limits the JSON in the response, which may then have no results
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Topic(Operation.READ)
     public record Request(String topic, List<FetchedRecord> records, OptionalInt maxBytes)
             implements RpcRequest<Response> {
         /** Without a limit. */
@@ -30,11 +33,6 @@ public final class DecodeRecords {
             Range.check(
                     records.size() <= MAX_RECORDS,
                     "field 'records' has more than " + MAX_RECORDS + " elements");
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -15,14 +16,11 @@ public final class DeleteLink {
      * @param deleteTopics whether to delete the local topics that still follow the source.
      *     Otherwise such topics fail the request.
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name, @OmitDefault boolean deleteTopics, @OmitDefault boolean dryRun)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /** The changes and their consequences as sentences; none if the link does not exist. */
     public record Response(@OmitDefault List<String> changes) implements RpcResponse {

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -10,12 +11,10 @@ public final class DeleteOffsets {
     private DeleteOffsets() {}
 
     /** The request. */
-    public record Request(String group, String topic) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.COORDINATOR, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Group(Operation.DELETE)
+    @Requires.Topic(Operation.READ)
+    public record Request(String group, String topic) implements RpcRequest<Response> {}
 
     /**
      * The group no longer has offsets in the topic.

@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Permanently deletes the oldest records of a partition. The leader responds when every in-sync
  * replica has stored the new log start offset.
@@ -14,16 +16,13 @@ public final class DeleteRecords {
      *
      * @param beforeOffset the first offset to keep, at most the high watermark
      */
+    @Sent(to = Destination.LEADER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Topic(Operation.DELETE)
     public record Request(String topic, @Default int partition, @Between(min = 0) long beforeOffset)
             implements RpcRequest<Response> {
         public Request {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
             Range.check("beforeOffset", beforeOffset, 0, Long.MAX_VALUE);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,12 +18,9 @@ public final class DescribeBalance {
     private DescribeBalance() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.CONTROLLER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The plan.

@@ -7,12 +7,9 @@ public final class DescribeCaller {
     private DescribeCaller() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Nothing("A client needs it to begin.")
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The response.

@@ -10,12 +10,9 @@ public final class DescribeClock {
     private DescribeClock() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Nothing("The time is no secret, and a denial would delay other brokers' deletions.")
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The reading.

@@ -12,16 +12,9 @@ public final class DescribeCluster {
     private DescribeCluster() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
-        // The released signature has no throws clause.
-        @Override
-        public void writeFields(JsonWriter out) {}
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The cluster.

@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,10 +15,13 @@ public final class DescribeConfigs {
      *
      * @param group the group, empty for the broker's settings
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
     public record Request(Optional<String> group) implements RpcRequest<Response> {
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            group.ifPresentOrElse(
+                    name -> access.require(Operation.DESCRIBE_CONFIGS, ResourceType.GROUP, name),
+                    () -> access.requireCluster(Operation.DESCRIBE_CONFIGS));
         }
     }
 

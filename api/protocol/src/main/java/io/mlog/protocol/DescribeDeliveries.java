@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
@@ -16,16 +17,14 @@ public final class DescribeDeliveries {
      *
      * @param partitions at most 10,000, each of them once
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Group(Operation.DESCRIBE)
+    @Requires.Topic(value = Operation.DESCRIBE, field = "partitions.topic")
     public record Request(String group, List<TopicPartition> partitions)
             implements RpcRequest<Response> {
         public Request {
             Range.checkPartitions(partitions);
             partitions = List.copyOf(partitions);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

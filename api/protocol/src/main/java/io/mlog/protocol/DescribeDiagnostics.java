@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -17,14 +18,12 @@ public final class DescribeDiagnostics {
      *
      * @param part threads, log or metrics
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    // The log names every topic, group and user, and contains the audit lines.
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String part) implements RpcRequest<Response> {
         public Request {
             Range.check(PARTS.contains(part), "field 'part' must be one of " + PARTS);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /** Returns the broker's disk usage, which the balancer needs for its plan. */
@@ -14,12 +15,9 @@ public final class DescribeDisk {
      *
      * @param replicas whether to list the sizes of replicas
      */
-    public record Request(@OmitDefault boolean replicas) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request(@OmitDefault boolean replicas) implements RpcRequest<Response> {}
 
     /**
      * The disk that holds the data directory.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
@@ -10,12 +11,9 @@ public final class DescribeGroup {
     private DescribeGroup() {}
 
     /** The request. */
-    public record Request(String group) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.COORDINATOR, impact = Impact.READ)
+    @Requires.Group(Operation.DESCRIBE)
+    public record Request(String group) implements RpcRequest<Response> {}
 
     /**
      * The group.

@@ -23,6 +23,8 @@ public final class DescribeHistory {
      * @param day whether to return the last day instead of the last hour
      * @param broker whether to return the totals of the broker
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
     public record Request(
             @OmitDefault boolean day,
             @OmitDefault boolean broker,
@@ -37,11 +39,6 @@ public final class DescribeHistory {
                     "fields 'topics' and 'groups' must each have at most "
                             + MAX_NAMES
                             + " elements");
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -22,6 +22,8 @@ public final class DescribeLag {
      * @param offsets must not be empty
      * @param recordsOnly whether the broker may omit the timestamps, which it reads from the log
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
     public record Request(@Default List<PartitionOffset> offsets, @OmitDefault boolean recordsOnly)
             implements RpcRequest<Response> {
         /** Requests the lag in records and in time. */
@@ -35,11 +37,6 @@ public final class DescribeLag {
                     !offsets.isEmpty() && offsets.size() <= MAX_OFFSETS,
                     "field 'offsets' has %s elements, but must have between 1 and %s"
                             .formatted(offsets.size(), MAX_OFFSETS));
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,12 +15,9 @@ public final class DescribeLinkedPartitions {
     private DescribeLinkedPartitions() {}
 
     /** The request, with the name of the link. */
-    public record Request(String link) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request(String link) implements RpcRequest<Response> {}
 
     /** The partitions of the link's topics, in any state. */
     public record Response(List<Partition> partitions) implements RpcResponse {

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,12 +13,9 @@ public final class DescribeLinks {
     private DescribeLinks() {}
 
     /** The request, for one link or for all. */
-    public record Request(Optional<String> name) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.CONTROLLER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request(Optional<String> name) implements RpcRequest<Response> {}
 
     /** The links in the order of their names. */
     public record Response(List<Link> links) implements RpcResponse {

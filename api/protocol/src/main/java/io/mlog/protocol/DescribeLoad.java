@@ -11,12 +11,9 @@ public final class DescribeLoad {
     private DescribeLoad() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
+    public record Request() implements RpcRequest<Response> {}
 
     /** Every topic, in no order. */
     public record Response(@Default List<Topic> topics) implements RpcResponse {

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.HostPort;
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -14,12 +15,9 @@ public final class DescribeQuorum {
      * @param leaderOnly if true, a broker that is not the controller returns NOT_CONTROLLER;
      *     otherwise it forwards the request to the controller
      */
-    public record Request(@OmitDefault boolean leaderOnly) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request(@OmitDefault boolean leaderOnly) implements RpcRequest<Response> {}
 
     /**
      * The quorum as seen by the controller.

@@ -9,12 +9,9 @@ public final class DescribeSecurity {
     private DescribeSecurity() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The response.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -9,12 +10,9 @@ public final class DescribeShareOffsets {
     private DescribeShareOffsets() {}
 
     /** The request. */
-    public record Request(String group) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.COORDINATOR, impact = Impact.READ)
+    @Requires.Group(Operation.DESCRIBE)
+    public record Request(String group) implements RpcRequest<Response> {}
 
     /** The partitions that the caller may describe, by topic and number. */
     public record Response(List<StartOffset> partitions) implements RpcResponse {

@@ -2,6 +2,7 @@ package io.mlog.protocol;
 
 import io.mlog.model.HostPort;
 import io.mlog.model.OffsetGap;
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +21,10 @@ public final class DescribeTopic {
      * @param autoCreate whether an unknown topic is created, as by a Produce, if the broker allows
      *     that
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Topic(Operation.DESCRIBE)
     public record Request(String topic, @OmitDefault boolean autoCreate)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The topic.

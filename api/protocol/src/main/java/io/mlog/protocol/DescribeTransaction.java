@@ -1,16 +1,15 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /** Describes a transactional ID. The request is served by its coordinator. */
 public final class DescribeTransaction {
     private DescribeTransaction() {}
 
     /** The request. */
-    public record Request(String transactionalId) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.TransactionalId(Operation.DESCRIBE)
+    public record Request(String transactionalId) implements RpcRequest<Response> {}
 
     /**
      * The result.

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.OffsetGap;
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -23,6 +24,8 @@ public final class DescribeVolume {
      * @param stamps whether to return the first and the latest timestamp of each log
      * @param fromPartition the lowest partition to include
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Topic(Operation.DESCRIBE)
     public record Request(
             String topic,
             @Default List<Long> timesMs,
@@ -42,11 +45,6 @@ public final class DescribeVolume {
                         i == 0 ? 0 : timesMs.get(i - 1),
                         Long.MAX_VALUE);
             }
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

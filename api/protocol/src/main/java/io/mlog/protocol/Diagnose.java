@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,17 +15,14 @@ public final class Diagnose {
      * @param topic limits the findings to this topic
      * @param partition limits the findings to this partition of the topic
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Topic(Operation.DESCRIBE)
     public record Request(Optional<String> topic, @RejectNull OptionalInt partition)
             implements RpcRequest<Response> {
         public Request {
             Range.check(
                     partition.isEmpty() || topic.isPresent(),
                     "field 'partition' requires field 'topic'");
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 
@@ -18,15 +19,12 @@ public final class DiscardDeletedTopics {
      *
      * @param entries at most 500; an entry that does not exist is ignored
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.ClusterOrTopic(value = Operation.DELETE, field = "entries.topic")
     public record Request(List<Entry> entries) implements RpcRequest<Response> {
         public Request {
             Range.check("the number of entries", entries.size(), 0, MAX_ENTRIES);
             entries = List.copyOf(entries);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,6 +23,8 @@ public final class ElectLeaders {
      *     the records that only other replicas have; otherwise the preferred leader is elected if
      *     it is in sync
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             Optional<String> topic, @RejectNull OptionalInt partition, @OmitDefault boolean unclean)
             implements RpcRequest<Response> {
@@ -30,11 +33,6 @@ public final class ElectLeaders {
                 Range.check("partition", partition.getAsInt(), 0, Integer.MAX_VALUE);
                 Range.check(topic.isPresent(), "field 'partition' requires field 'topic'");
             }
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

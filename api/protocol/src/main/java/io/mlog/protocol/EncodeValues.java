@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,6 +23,8 @@ public final class EncodeValues {
      * @param values JSON documents in UTF-8
      * @param maxBytes limits the values in the response, which may then have no results
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Topic(Operation.WRITE)
     public record Request(
             String topic,
             @RejectNull OptionalInt schemaId,
@@ -40,11 +43,6 @@ public final class EncodeValues {
             Range.check(
                     values.size() <= MAX_VALUES,
                     "field 'values' has more than " + MAX_VALUES + " elements");
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
 import io.mlog.model.Acl;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
@@ -22,6 +23,7 @@ public final class ExplainAccess {
      * @param groups the user's groups, as {@code Group:NAME}
      * @param host the client's IP address; if empty, only ACLs for all hosts apply
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
     public record Request(
             Optional<String> principal,
             @Default List<String> groups,
@@ -43,8 +45,10 @@ public final class ExplainAccess {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            if (principal.isPresent()) {
+                access.requireCluster(Operation.DESCRIBE);
+            }
         }
     }
 

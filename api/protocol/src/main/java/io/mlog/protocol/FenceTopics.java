@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -15,15 +16,12 @@ public final class FenceTopics {
      * @param clusterId of the receiver; linked clusters have the same topic IDs
      * @param forCluster the ID of the cluster that takes over
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE, by = Sender.BROKER)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String clusterId, String forCluster, List<String> topicIds)
             implements RpcRequest<Response> {
         public Request {
             topicIds = List.copyOf(topicIds);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

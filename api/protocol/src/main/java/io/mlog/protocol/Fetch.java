@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,6 +21,7 @@ public final class Fetch {
      * @param allowFollower whether an in-sync follower may serve the request
      * @param uncommitted whether records of open and of aborted transactions are included
      */
+    @Sent(to = Destination.LEADER, impact = Impact.READ)
     public record Request(
             String topic,
             @Default int partition,
@@ -49,8 +53,11 @@ public final class Fetch {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            access.require(Operation.READ, ResourceType.TOPIC, topic);
+            if (offset.isEmpty() && consumerId.isPresent()) {
+                access.require(Operation.DESCRIBE, ResourceType.GROUP, consumerId.get());
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +33,8 @@ public final class FetchBatch {
      * @param allowFollower whether an in-sync follower may serve the request
      * @param uncommitted whether records of open and of aborted transactions are included
      */
+    @Sent(to = Destination.LEADER, impact = Impact.READ)
+    @Requires.Topic(Operation.READ)
     public record Request(
             String topic,
             @Default int partition,
@@ -63,11 +66,6 @@ public final class FetchBatch {
                 int maxWaitMs,
                 boolean allowFollower) {
             this(topic, partition, offset, maxCount, maxBytes, maxWaitMs, allowFollower, false);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -12,6 +13,9 @@ public final class FetchOffset {
      *
      * @param withMetadata whether to return the metadata of the commit
      */
+    @Sent(to = Destination.COORDINATOR, impact = Impact.READ)
+    @Requires.Group(value = Operation.DESCRIBE, field = "consumerId")
+    @Requires.Topic(Operation.DESCRIBE)
     public record Request(
             String topic,
             @Default int partition,
@@ -25,11 +29,6 @@ public final class FetchOffset {
         /** Requests only the offset. */
         public Request(String topic, int partition, String consumerId) {
             this(topic, partition, consumerId, false);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

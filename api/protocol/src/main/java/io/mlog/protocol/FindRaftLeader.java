@@ -7,16 +7,9 @@ public final class FindRaftLeader {
     private FindRaftLeader() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
-        // The released signature has no throws clause.
-        @Override
-        public void writeFields(JsonWriter out) {}
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Nothing("A client needs it to begin.")
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The controller. If there is none, the broker returns LEADER_NOT_AVAILABLE instead.

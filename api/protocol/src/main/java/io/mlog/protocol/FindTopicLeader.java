@@ -1,20 +1,18 @@
 package io.mlog.protocol;
 
 import io.mlog.model.HostPort;
+import io.mlog.model.Operation;
 
 /** Finds the broker that leads a partition. */
 public final class FindTopicLeader {
     private FindTopicLeader() {}
 
     /** The request. */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Topic(Operation.DESCRIBE)
     public record Request(String topic, @Default int partition) implements RpcRequest<Response> {
         public Request {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

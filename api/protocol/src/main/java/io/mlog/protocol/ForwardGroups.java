@@ -14,15 +14,12 @@ public final class ForwardGroups {
      *
      * @param groups as {@code Group:NAME}
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.CHANGE, by = Sender.BROKER)
+    @Requires.Nothing("The connection accepts it only from a broker.")
     public record Request(List<String> groups) implements RpcRequest<Response> {
         public Request {
             AccessFields.checkGroups(groups);
             groups = List.copyOf(groups);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -13,6 +13,8 @@ public final class ForwardSchemaChange {
      *
      * @param groups as {@code Group:NAME}
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE, by = Sender.BROKER)
+    @Requires.Nothing("The registry checks each subject.")
     public record Request(
             String method,
             String uri,
@@ -23,11 +25,6 @@ public final class ForwardSchemaChange {
         public Request {
             AccessFields.checkGroups(groups);
             groups = List.copyOf(groups);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

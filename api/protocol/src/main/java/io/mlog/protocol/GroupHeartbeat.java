@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,9 @@ public final class GroupHeartbeat {
      * @param owned the partitions that the member currently owns; required to join and after every
      *     change
      */
+    @Sent(to = Destination.COORDINATOR, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Group(Operation.READ)
+    @Requires.Topic(value = Operation.DESCRIBE, field = "topics")
     public record Request(
             String group,
             String memberId,
@@ -46,11 +50,6 @@ public final class GroupHeartbeat {
                     "field 'topics' is missing: it is required when joining a group (memberEpoch 0)");
             topics = topics.map(List::copyOf);
             owned = owned.map(List::copyOf);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

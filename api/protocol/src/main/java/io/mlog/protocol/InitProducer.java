@@ -1,19 +1,18 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+
 /** Requests a producer ID, which lets brokers deduplicate the producer's retries. */
 public final class InitProducer {
     private InitProducer() {}
 
     /** The request; it has no fields. */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
     public record Request() implements RpcRequest<Response> {
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            access.requireProducer();
         }
-
-        // The released signature has no throws clause.
-        @Override
-        public void writeFields(JsonWriter out) {}
     }
 
     /**

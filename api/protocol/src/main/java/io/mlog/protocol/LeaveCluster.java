@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.io.IOException;
 
 /**
@@ -49,13 +50,10 @@ public final class LeaveCluster {
      * @param fewerReplicas whether a partition's replication factor may be reduced if no other
      *     broker can take the replica
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String node, @OmitDefault boolean fewerReplicas)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The progress.

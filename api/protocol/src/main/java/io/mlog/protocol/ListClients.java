@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,13 +17,10 @@ public final class ListClients {
      * @param topic selects the clients that have used this topic
      * @param principal selects the clients of this principal, such as {@code User:alice}
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
     public record Request(Optional<String> topic, Optional<String> principal)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The clients, in no order.

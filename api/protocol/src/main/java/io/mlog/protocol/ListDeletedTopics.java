@@ -36,14 +36,11 @@ public final class ListDeletedTopics {
      * @param metadataOnly true to query no broker for its files. The response then has no local
      *     sizes, no missing files and no data that was set aside.
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
     public record Request(
             Optional<String> topic, Optional<TopicId> after, @OmitDefault boolean metadataOnly)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * One page.

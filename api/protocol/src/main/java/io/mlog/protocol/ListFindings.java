@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -20,6 +23,7 @@ public final class ListFindings {
      * @param stop whether to return {@code againstStop}, the reasons why the broker is not safe to
      *     stop
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
     public record Request(
             Optional<String> topic, @RejectNull OptionalInt partition, @OmitDefault boolean stop)
             implements RpcRequest<Response> {
@@ -30,8 +34,11 @@ public final class ListFindings {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            topic.ifPresent(name -> access.require(Operation.DESCRIBE, ResourceType.TOPIC, name));
+            if (stop) {
+                access.requireCluster(Operation.DESCRIBE);
+            }
         }
     }
 

@@ -12,12 +12,9 @@ public final class ListGroupLags {
      *
      * @param topic if present, only the offsets in this topic count
      */
-    public record Request(Optional<String> topic) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
+    public record Request(Optional<String> topic) implements RpcRequest<Response> {}
 
     /** The groups that have offsets, in no order. */
     public record Response(@Default List<Group> groups) implements RpcResponse {

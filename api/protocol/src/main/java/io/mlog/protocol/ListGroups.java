@@ -7,16 +7,9 @@ public final class ListGroups {
     private ListGroups() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
-        // The released signature has no throws clause.
-        @Override
-        public void writeFields(JsonWriter out) {}
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
+    public record Request() implements RpcRequest<Response> {}
 
     /** The broker's groups, by name. */
     public record Response(List<Group> groups) implements RpcResponse {

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.io.IOException;
 import java.util.OptionalLong;
 
@@ -15,6 +16,8 @@ public final class ListOffsets {
      * @param uncommitted whether the log ends at the high watermark instead of the last stable
      *     offset
      */
+    @Sent(to = Destination.LEADER, impact = Impact.READ)
+    @Requires.Topic(Operation.DESCRIBE)
     public record Request(
             String topic,
             @Default int partition,
@@ -29,11 +32,6 @@ public final class ListOffsets {
         /** Creates a request with {@code read_committed} isolation. */
         public Request(String topic, int partition, At at, boolean allowFollower) {
             this(topic, partition, at, allowFollower, false);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

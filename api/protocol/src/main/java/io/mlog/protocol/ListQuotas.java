@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import java.util.List;
@@ -17,16 +18,9 @@ public final class ListQuotas {
     }
 
     /** The request. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
-        // The released signature has no throws clause.
-        @Override
-        public void writeFields(JsonWriter out) {}
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE_CONFIGS)
+    public record Request() implements RpcRequest<Response> {}
 
     /** The quotas, by user and client id. */
     public record Response(List<Quota> quotas) implements RpcResponse {

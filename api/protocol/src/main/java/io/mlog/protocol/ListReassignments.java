@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,10 +15,15 @@ public final class ListReassignments {
      *
      * @param topic empty for all topics
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
     public record Request(Optional<String> topic) implements RpcRequest<Response> {
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            if (topic.isPresent() && !access.isGrantedOnCluster(Operation.DESCRIBE)) {
+                access.require(Operation.DESCRIBE, ResourceType.TOPIC, topic.get());
+            } else {
+                access.requireCluster(Operation.DESCRIBE);
+            }
         }
     }
 

@@ -37,12 +37,9 @@ public final class ListResources {
      * @param kind {@code TOPIC}, {@code GROUP} or {@code CLUSTER}
      * @param after the last name of the previous page
      */
-    public record Request(Kind kind, Optional<String> after) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
+    public record Request(Kind kind, Optional<String> after) implements RpcRequest<Response> {}
 
     /**
      * One page, sorted by name.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.RoleMember;
 import java.util.List;
 
@@ -8,12 +9,9 @@ public final class ListRoles {
     private ListRoles() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request() implements RpcRequest<Response> {}
 
     /** The members, sorted by role. */
     public record Response(List<RoleMember> members) implements RpcResponse {

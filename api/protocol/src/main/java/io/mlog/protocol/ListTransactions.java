@@ -16,12 +16,9 @@ public final class ListTransactions {
      *
      * @param all whether to include transactional IDs without an open transaction
      */
-    public record Request(@OmitDefault boolean all) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
+    public record Request(@OmitDefault boolean all) implements RpcRequest<Response> {}
 
     /**
      * The result.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.ScramMechanism;
 import java.util.List;
 
@@ -15,16 +16,9 @@ public final class ListUsers {
     }
 
     /** The request. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
-        // The released signature has no throws clause.
-        @Override
-        public void writeFields(JsonWriter out) {}
-    }
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Requires.Cluster(Operation.DESCRIBE)
+    public record Request() implements RpcRequest<Response> {}
 
     /** The users, by name. */
     public record Response(List<User> users) implements RpcResponse {

@@ -24,6 +24,8 @@ public final class PreviewChanges {
      * @param settings new values of broker settings; no value (null in JSON) removes one
      * @param node the broker whose settings change; all brokers if it is missing
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Nothing("The handler omits what the caller may not see.")
     public record Request(
             @OmitDefault List<String> deleteTopics,
             @OmitDefault boolean permanently,
@@ -61,11 +63,6 @@ public final class PreviewChanges {
         public static Request ofSettings(
                 Optional<String> node, Map<String, Optional<String>> settings) {
             return new Request(List.of(), false, List.of(), List.of(), settings, node);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Acks;
+import io.mlog.model.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,8 @@ public final class Produce {
      * @param timeoutMs with ALL: how long to wait for the replicas, 0 to a day
      * @param stamp makes the request idempotent; {@code partition} must then be given
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Topic(Operation.WRITE)
     public record Request(
             String topic,
             NewRecord record,
@@ -37,11 +40,6 @@ public final class Produce {
             Objects.requireNonNull(topic);
             Objects.requireNonNull(record);
             Target.check(partition, timeoutMs, stamp);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
 
         @Override

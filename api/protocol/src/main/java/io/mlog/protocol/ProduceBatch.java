@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Acks;
+import io.mlog.model.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,8 @@ public final class ProduceBatch {
      * @param timeoutMs with ALL: how long to wait for the replicas, 0 to a day
      * @param stamp makes the request idempotent; {@code partition} must then be given
      */
+    @Sent(to = Destination.LEADER, impact = Impact.CHANGE)
+    @Requires.Topic(Operation.WRITE)
     public record Request(
             String topic,
             List<NewRecord> records,
@@ -41,11 +44,6 @@ public final class ProduceBatch {
             records = List.copyOf(records);
             Range.check(!records.isEmpty(), "the batch has no records: include at least one");
             Target.check(partition, timeoutMs, stamp);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 
 /**
@@ -17,13 +18,10 @@ public final class ReadKeptFiles {
      * @param topicId the ID of the retention entry
      * @param position 0, or the {@code nextPosition} of the response that ended at the offset
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.CLUSTER_ACTION)
     public record Request(TopicId topicId, int partition, long offset, int position)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The response.

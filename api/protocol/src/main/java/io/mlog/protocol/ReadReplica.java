@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 
 /**
@@ -18,6 +19,8 @@ public final class ReadReplica {
      * @param batchEpoch the leader epoch of the wanted batch
      * @param saved whether to read the saved files instead of the log
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.CLUSTER_ACTION)
     public record Request(
             TopicId topicId,
             int partition,
@@ -25,12 +28,7 @@ public final class ReadReplica {
             long offset,
             int batchEpoch,
             @OmitDefault boolean saved)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The response.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,8 @@ public final class ReassignPartitions {
      * @param partition one partition; empty for all partitions of the topic
      * @param target the new replica assignment
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String topic, OptionalInt partition, Target target)
             implements RpcRequest<Response> {
         public Request {
@@ -28,23 +31,17 @@ public final class ReassignPartitions {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-
-        @Override
         public void writeFields(JsonWriter out) throws IOException {
             out.string("topic", topic);
             out.optional("partition", partition);
-            if (target instanceof Target.Nodes nodes) {
-                out.field("replicas");
-                out.list(nodes.nodes(), out::value);
-            } else if (target instanceof Target.Count count) {
-                out.number("replicaCount", count.count());
-            } else if (target instanceof Target.Unpin) {
-                out.bool("unpin", true);
-            } else {
-                out.bool("cancel", true);
+            switch (target) {
+                case Target.Nodes nodes -> {
+                    out.field("replicas");
+                    out.list(nodes.nodes(), out::value);
+                }
+                case Target.Count count -> out.number("replicaCount", count.count());
+                case Target.Unpin _ -> out.bool("unpin", true);
+                case Target.Cancel _ -> out.bool("cancel", true);
             }
         }
 

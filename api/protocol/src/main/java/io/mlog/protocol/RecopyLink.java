@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -15,16 +16,13 @@ public final class RecopyLink {
      *
      * @param topics regular expressions for whole topic names; empty for all topics
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name, @OmitDefault List<String> topics, @OmitDefault boolean dryRun)
             implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

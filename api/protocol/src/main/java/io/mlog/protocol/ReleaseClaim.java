@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Lets this cluster delete the objects that it keeps in the remote store for another cluster. Send
  * it to the controller.
@@ -12,12 +14,9 @@ public final class ReleaseClaim {
      *
      * @param cluster the ID of a restored cluster, or of a cluster that this one has taken over
      */
-    public record Request(String cluster) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
+    public record Request(String cluster) implements RpcRequest<Response> {}
 
     /** The release is stored. */
     public record Response() implements RpcResponse {}

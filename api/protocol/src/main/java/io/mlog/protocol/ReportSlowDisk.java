@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /**
  * Reports that the sender's disk is slow, and returns whether the receiver's disk is healthy. Only
  * brokers send this request.
@@ -16,13 +18,10 @@ public final class ReportSlowDisk {
      * @param avoid whether the receiver keeps the sender out of its ISRs for the next 10 seconds,
      *     as far as {@code min.insync.replicas} allows
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.IDEMPOTENT_CHANGE, by = Sender.BROKER)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(int brokerId, @OmitDefault boolean avoid)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The state of the receiver's disk.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
 import io.mlog.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
@@ -53,6 +54,7 @@ public final class RestoreCluster {
      * @param withoutRecords the topics, and single partitions as {@code TOPIC:PARTITION}, that are
      *     restored without their records
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     public record Request(
             String from,
             @OmitDefault boolean dryRun,
@@ -66,8 +68,8 @@ public final class RestoreCluster {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            access.requireAccessAdmin("restore a backup, which contains users and ACLs");
         }
     }
 

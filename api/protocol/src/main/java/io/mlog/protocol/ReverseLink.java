@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AccessCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public final class ReverseLink {
      * @param sourceClusterId of the sender
      * @param connection to the sender; empty to keep that of the existing reverse link
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE, by = Sender.BROKER)
     public record Request(
             String clusterId,
             String sourceClusterId,
@@ -32,8 +34,8 @@ public final class ReverseLink {
         }
 
         @Override
-        public Class<Response> responseType() {
-            return Response.class;
+        public void authorize(AccessCheck access) {
+            CreateLink.authorize(access, connection.isPresent() || !topics.isEmpty());
         }
     }
 

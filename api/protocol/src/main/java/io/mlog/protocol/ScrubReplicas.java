@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -15,12 +16,9 @@ public final class ScrubReplicas {
      *
      * @param start whether to begin a check, unless one is running
      */
-    public record Request(@OmitDefault boolean start) implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
+    public record Request(@OmitDefault boolean start) implements RpcRequest<Response> {}
 
     /**
      * The state of the last check.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,6 +36,8 @@ public final class Search {
      * @param columns up to {@link #MAX_COLUMNS} fields, named as in {@code where}, to return in
      *     each match's {@code cells}
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
+    @Requires.Topic(Operation.READ)
     public record Request(
             String topic,
             @Default("RecordFilter.ALL") RecordFilter filter,
@@ -87,11 +90,6 @@ public final class Search {
          */
         public boolean extended() {
             return filter.where().isPresent() || filter.hasFormats() || !columns.isEmpty();
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 
 /**
@@ -21,6 +22,9 @@ public final class SetOffsets {
      * @param share whether a group that does not exist is created as a share group; implied if it
      *     has a {@code share.*} config
      */
+    @Sent(to = Destination.COORDINATOR, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Group(Operation.READ)
+    @Requires.Topic(value = Operation.READ, field = "offsets.topic")
     public record Request(
             String group,
             @Default List<PartitionOffset> offsets,
@@ -38,11 +42,6 @@ public final class SetOffsets {
         /** Creates a request that leaves the type of a new group to its configs. */
         public Request(String group, List<PartitionOffset> offsets, boolean dryRun) {
             this(group, offsets, dryRun, false);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.io.IOException;
@@ -60,6 +61,9 @@ public final class ShareAcknowledge {
      * @param memberId the ID with which the records were acquired
      * @param partitions at most 10,000, each of them once
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.CHANGE)
+    @Requires.Group(Operation.READ)
+    @Requires.Topic(value = Operation.READ, field = "partitions.topic")
     public record Request(String group, String memberId, List<Partition> partitions)
             implements RpcRequest<Response> {
         public Request {
@@ -69,11 +73,6 @@ public final class ShareAcknowledge {
                             .map(each -> new TopicPartition(each.topic(), each.partition()))
                             .toList());
             partitions = List.copyOf(partitions);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.List;
@@ -48,6 +49,9 @@ public final class ShareFetch {
      * @param maxWaitMs how long to wait for a record, capped at {@code fetch-max-wait-ms}
      * @param opening true for the first fetch from this broker after joining the group
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.CHANGE)
+    @Requires.Group(Operation.READ)
+    @Requires.Topic(value = Operation.READ, field = "partitions.topic")
     public record Request(
             String group,
             String memberId,
@@ -68,11 +72,6 @@ public final class ShareFetch {
             partitions = partitions.stream().distinct().toList();
             maxRecords = Math.min(maxRecords, MAX_RECORDS);
             maxBytes = Math.min(maxBytes, FetchBatch.MAX_BYTES);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,9 @@ public final class ShareGroupHeartbeat {
      *     leave, otherwise the epoch from the last response
      * @param topics the topics to read; required to join, later empty when unchanged
      */
+    @Sent(to = Destination.COORDINATOR, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Group(Operation.READ)
+    @Requires.Topic(value = Operation.DESCRIBE, field = "topics")
     public record Request(
             String group,
             String memberId,
@@ -32,11 +36,6 @@ public final class ShareGroupHeartbeat {
                     memberEpoch != GroupHeartbeat.JOIN || topics.isPresent(),
                     "field 'topics' is missing: it is required when joining a group (memberEpoch 0)");
             topics = topics.map(List::copyOf);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

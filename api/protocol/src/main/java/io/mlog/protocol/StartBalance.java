@@ -1,16 +1,15 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
+
 /** Carries out the balancer's plan now. Send it to the controller. */
 public final class StartBalance {
     private StartBalance() {}
 
     /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Requires.Cluster(Operation.ALTER)
+    public record Request() implements RpcRequest<Response> {}
 
     /**
      * The moves continue after the response.

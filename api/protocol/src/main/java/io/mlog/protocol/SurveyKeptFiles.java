@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -21,18 +22,15 @@ public final class SurveyKeptFiles {
      * @param after if present, only the totals of later IDs
      * @param verify whether to verify the checksums of the deleted topic with {@code topicId}
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
+    @Requires.Cluster(Operation.CLUSTER_ACTION)
     public record Request(
             long index,
             Optional<TopicId> topicId,
             Optional<String> topic,
             Optional<TopicId> after,
             @OmitDefault boolean verify)
-            implements RpcRequest<Response> {
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
-        }
-    }
+            implements RpcRequest<Response> {}
 
     /**
      * The response.

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -100,6 +101,8 @@ public final class SwitchLink {
      * @param reverse how an mlog source reaches this cluster during a rollback; by default at the
      *     advertised addresses, without TLS and credentials
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name,
             Kind kind,
@@ -133,11 +136,6 @@ public final class SwitchLink {
         /** The same switch with another action and other topics. */
         public Request with(Action action, List<String> topics) {
             return new Request(name, kind, action, topics, noFence, timeoutMs, reverse);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

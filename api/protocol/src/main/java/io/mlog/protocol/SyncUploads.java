@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +18,12 @@ public final class SyncUploads {
      * @param wanted the offsets below which records are to be uploaded now
      * @param backupIndex the controller backs up the metadata now if its backup is below this index
      */
+    @Sent(to = Destination.EACH_BROKER, impact = Impact.IDEMPOTENT_CHANGE, by = Sender.BROKER)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(@OmitDefault List<End> wanted, @OmitDefault long backupIndex)
             implements RpcRequest<Response> {
         public Request {
             wanted = List.copyOf(wanted);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

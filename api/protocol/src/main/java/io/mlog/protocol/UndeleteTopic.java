@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,10 @@ public final class UndeleteTopic {
      * @param reclaimName whether the topic gets its former name, also if it is already back under
      *     another one. A topic that has the name is renamed, such as to {@code orders-displaced}.
      */
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    // The service checks CREATE on a name that it chooses.
+    @Requires.Topic(Operation.READ)
+    @Requires.ClusterOrTopic(value = Operation.CREATE, field = "newName")
     public record Request(
             String topic,
             Optional<TopicId> topicId,
@@ -43,11 +48,6 @@ public final class UndeleteTopic {
                 List<String> acceptedWarnings,
                 boolean dryRun) {
             this(topic, topicId, newName, acceptedWarnings, dryRun, false);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

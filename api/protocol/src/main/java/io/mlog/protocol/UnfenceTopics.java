@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,8 @@ public final class UnfenceTopics {
      *
      * @param topics names; empty for all fenced topics
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(
             @OmitDefault List<String> topics,
             Optional<String> forCluster,
@@ -23,11 +26,6 @@ public final class UnfenceTopics {
             implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,15 +16,12 @@ public final class VerifyLink {
      *
      * @param topics regular expressions for whole topic names; empty for all topics of the link
      */
+    @Sent(to = Destination.CONTROLLER, impact = Impact.READ)
+    @Requires.Cluster(Operation.ALTER)
     public record Request(String link, @OmitDefault List<String> topics, Optional<String> cursor)
             implements RpcRequest<Response> {
         public Request {
             topics = List.copyOf(topics);
-        }
-
-        @Override
-        public Class<Response> responseType() {
-            return Response.class;
         }
     }
 

@@ -109,15 +109,10 @@ class ProtocolPageTest {
         for (String example : examples().toList()) {
             shown.add(MAPPER.readTree(example).get("type").asText());
         }
-        List<String> wanted = new ArrayList<>();
-        for (Class<?> request : RpcRequest.class.getPermittedSubclasses()) {
-            wanted.add(request.getEnclosingClass().getSimpleName());
-        }
-        for (Class<?> response : RpcResponse.class.getPermittedSubclasses()) {
-            wanted.add(
-                    response == ErrorResponse.class
-                            ? "Error"
-                            : response.getEnclosingClass().getSimpleName() + "Response");
+        List<String> wanted = new ArrayList<>(List.of("Error"));
+        for (RequestType type : RequestType.all()) {
+            wanted.add(type.name());
+            wanted.add(type.name() + "Response");
         }
         assertThat(shown).containsExactlyInAnyOrderElementsOf(wanted);
     }
@@ -126,10 +121,10 @@ class ProtocolPageTest {
     void theMessagesOnThePageAreTheRecords() throws IOException {
         MessageReference reference = new MessageReference(DECLARATIONS, JsonForms.BY_RECORD);
         List<String> others =
-                Stream.of(RpcRequest.class.getPermittedSubclasses())
-                        .map(request -> request.getEnclosingClass().getSimpleName())
+                RequestType.all().stream()
+                        .filter(type -> type.sender() != Sender.BROKER)
+                        .map(RequestType::name)
                         .filter(name -> !CLIENT_MESSAGES.contains(name))
-                        .sorted()
                         .toList();
         PAGE.assertSection("client messages", messages(reference, CLIENT_MESSAGES));
         PAGE.assertSection("administrative messages", messages(reference, others));

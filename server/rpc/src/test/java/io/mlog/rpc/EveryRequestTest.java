@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RequestType;
 import io.mlog.services.memory.MemoryBudget;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
@@ -26,6 +26,6 @@ class EveryRequestTest {
                         Runnable::run,
                         MemoryBudget.ofWholeHeap());
 
-        assertThat(RpcRequest.class.getPermittedSubclasses()).allMatch(rpc::serves);
+        assertThat(RequestType.all()).isNotEmpty().allMatch(type -> rpc.serves(type.request()));
     }
 }

@@ -3,6 +3,7 @@ package io.mlog.codegen;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,8 +17,9 @@ import javax.lang.model.util.ElementFilter;
 import javax.tools.Diagnostic;
 
 /**
- * Generates a reader and a writer for every message that {@code RpcRequest} and {@code RpcResponse}
- * permit, and for every record inside those messages.
+ * Generates a reader and a writer for every message that implements {@code RpcRequest} or {@code
+ * RpcResponse} and for every record inside those messages, and the {@link RequestTable registry of
+ * requests}.
  *
  * <p>The codecs of a source file {@code X.java} go into the class {@code XJson}, so that a program
  * loads only the codecs that it uses. The class {@code MessageTable} selects a codec by the
@@ -54,22 +56,40 @@ public final class JsonCodecProcessor extends AbstractProcessor {
     private void generate(Values values, RoundEnvironment round) {
         Map<String, String> classes = new TreeMap<>();
         MessageTable table = new MessageTable(values);
-        for (String kind : List.of("Request", "Response")) {
-            TypeElement sealed =
-                    processingEnv.getElementUtils().getTypeElement(PACKAGE + ".Rpc" + kind);
-            if (!round.getRootElements().contains(sealed)) {
-                throw new InvalidDeclaration(
-                        sealed, "the JSON codecs need all sources of the module: run 'make clean'");
-            }
-            table.add(kind, sealed);
+        TypeElement request =
+                processingEnv.getElementUtils().getTypeElement(PACKAGE + ".RpcRequest");
+        if (!round.getRootElements().contains(request)) {
+            throw new InvalidDeclaration(
+                    request, "the JSON codecs need all sources of the module: run 'make clean'");
         }
+        List<TypeElement> requests = messages("RpcRequest", round);
+        table.add("Request", requests);
+        table.add("Response", messages("RpcResponse", round));
         classes.put("MessageTable", table.methods());
+        RequestTable registry = new RequestTable();
+        for (TypeElement each : requests) {
+            registry.add(new DeclaredRequest(each, processingEnv.getElementUtils()));
+        }
+        classes.put("RequestTable", registry.methods());
         // Generating a codec can add more records to the list.
         for (int i = 0; i < values.records().size(); i++) {
             RecordCodec codec = values.records().get(i);
             classes.merge(codec.className(), codec.methods(values), String::concat);
         }
         classes.forEach(this::write);
+    }
+
+    /**
+     * Finds the nested records that implement an interface. A top-level message, such as {@code
+     * ErrorResponse}, has no derived name and is left to hand-written code.
+     */
+    private static List<TypeElement> messages(String kind, RoundEnvironment round) {
+        return ElementFilter.typesIn(round.getRootElements()).stream()
+                .sorted(Comparator.comparing(outer -> outer.getSimpleName().toString()))
+                .flatMap(outer -> ElementFilter.typesIn(outer.getEnclosedElements()).stream())
+                .filter(nested ->
+                        nested.getInterfaces().stream().map(Values::rawName).anyMatch(kind::equals))
+                .toList();
     }
 
     private void write(String name, String methods) {

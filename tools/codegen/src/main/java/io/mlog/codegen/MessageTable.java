@@ -1,5 +1,7 @@
 package io.mlog.codegen;
 
+import java.util.List;
+import java.util.Objects;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.TypeMirror;
 
@@ -14,18 +16,16 @@ final class MessageTable {
     }
 
     /**
-     * Adds the messages that an interface permits. A message that is not nested in a class, such as
-     * {@code ErrorResponse}, has no derived name and is left to hand-written code.
+     * Adds all requests or all responses.
      *
      * @param kind {@code Request} or {@code Response}
      */
-    void add(String kind, TypeElement sealed) {
+    void add(String kind, List<TypeElement> messages) {
+        boolean isRequest = kind.equals("Request");
         StringBuilder cases = new StringBuilder();
-        for (TypeMirror permitted : sealed.getPermittedSubclasses()) {
-            if (Values.element(permitted).getEnclosingElement() instanceof TypeElement outer) {
-                String type = outer.getSimpleName() + (kind.equals("Request") ? "" : kind);
-                cases.append("case \"%s\" -> %s;\n".formatted(type, add(type, permitted)));
-            }
+        for (TypeElement message : messages) {
+            String type = name(message) + (isRequest ? "" : kind);
+            cases.append("case \"%s\" -> %s;\n".formatted(type, add(type, message.asType())));
         }
         readers.append(
                 """
@@ -37,10 +37,12 @@ final class MessageTable {
                     };
                 }
                 """
-                        .formatted(
-                                kind,
-                                sealed.getTypeParameters().isEmpty() ? "" : "<?>",
-                                cases.toString().indent(8)));
+                        .formatted(kind, isRequest ? "<?>" : "", cases.toString().indent(8)));
+    }
+
+    /** The name of the class that contains a request and its response. */
+    static String name(TypeElement message) {
+        return Objects.requireNonNull(message.getEnclosingElement()).getSimpleName().toString();
     }
 
     /** Returns the call of the reader. A message with its own reader also has its own writer. */

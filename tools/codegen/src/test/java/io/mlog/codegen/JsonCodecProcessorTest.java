@@ -16,13 +16,23 @@ class JsonCodecProcessorTest {
     private static final String PROTOCOL =
 """
 package io.mlog.protocol;
+import io.mlog.model.*;
 import java.util.*;
 @interface Codec {}
 @interface Default { String value() default ""; }
 @interface NullIfEmpty {}
 interface Message { default String type() { return ""; } }
-sealed interface RpcRequest<R> extends Message permits Ping.Request {}
-sealed interface RpcResponse extends Message permits Ping.Response {}
+interface RpcRequest<R> extends Message { default void authorize(AccessCheck access) {} }
+interface RpcResponse extends Message {}
+enum Destination { ANY_BROKER, LEADER, COORDINATOR }
+enum Impact { READ }
+enum Sender { CLIENT }
+record RequestType(String name, Class<?> in, Class<?> out, Destination to, Impact e, Sender by) {}
+@interface Sent { Destination to(); Impact impact(); Sender by() default Sender.CLIENT; }
+class Requires {
+    @interface Nothing { String value(); }
+    @interface Topic { String value(); String field() default "topic"; }
+}
 interface JsonReader {
     String nextField();
     void skip();
@@ -38,17 +48,27 @@ interface JsonWriter {
 }
 record Part(String name) {}
 class Ping {
-    record Request(%s) implements RpcRequest<Response> {}
+    %s record Request(%s) implements RpcRequest<Response> { %s }
     record Response() implements RpcResponse {}
 }
 """;
+
+    private static final String MODEL = "package io.mlog.model; public interface %s {}";
+    private static final String SENT = "@Sent(to = Destination.ANY_BROKER, impact = Impact.READ) ";
+    private static final String OPEN = "@Requires.Nothing(\"a test\") ";
 
     @TempDir private Path directory;
 
     /** Returns the compiler's messages for a request with these components. */
     private String compile(String components) throws IOException {
+        return compile(SENT + OPEN, components, "");
+    }
+
+    private String compile(String annotations, String components, String body) throws IOException {
         Path source =
-                Files.writeString(directory.resolve("Ping.java"), PROTOCOL.formatted(components));
+                Files.writeString(
+                        directory.resolve("Ping.java"),
+                        PROTOCOL.formatted(annotations, components, body));
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         ToolProvider.getSystemJavaCompiler()
                 .run(
@@ -59,8 +79,39 @@ class Ping {
                         JsonCodecProcessor.class.getName(),
                         "-d",
                         directory.toString(),
-                        source.toString());
+                        source.toString(),
+                        modelType("AccessCheck"),
+                        modelType("TopicPartition"));
         return messages.toString(StandardCharsets.UTF_8);
+    }
+
+    private String modelType(String name) throws IOException {
+        return Files.writeString(directory.resolve(name + ".java"), MODEL.formatted(name))
+                .toString();
+    }
+
+    @Test
+    void aRequestWithoutItsDeclarationDoesNotCompile() throws IOException {
+        assertThat(compile(OPEN, "", "")).contains("the request Ping needs @Sent");
+        assertThat(compile(SENT, "", "")).contains("the request Ping needs either @Requires");
+        assertThat(compile(SENT, "", "void authorize() {}")).contains("needs either @Requires");
+    }
+
+    @Test
+    void aHandWrittenCheckReplacesTheAnnotations() throws IOException {
+        String check = "@Override public void authorize(AccessCheck access) {}";
+        assertThat(compile(SENT + OPEN, "", check)).contains("needs either @Requires");
+        assertThat(compile(SENT, "", check)).isEmpty();
+    }
+
+    @Test
+    void aDeclarationThatRefersToAMissingFieldIsAnError() throws IOException {
+        assertThat(compile(SENT + "@Requires.Topic(\"READ\")", "String name", ""))
+                .contains("missing field 'topic'");
+        assertThat(compile(SENT.replace("ANY_BROKER", "LEADER") + OPEN, "String topic", ""))
+                .contains("missing field 'partition'");
+        assertThat(compile(SENT.replace("ANY_BROKER", "COORDINATOR") + OPEN, "", ""))
+                .contains("needs @Requires.Group");
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.mlog.broker.security.Needs.Row;
 import io.mlog.fixtures.TestIssuer;
-import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RequestType;
 import io.mlog.scale.ManualPage;
 import io.mlog.scale.ReleasedInterface;
 import java.io.IOException;
@@ -109,12 +109,7 @@ final class RequestAccessTest {
                                 .toList());
         assertThat(Needs.JSON)
                 .extracting(Row::request)
-                .hasSameElementsAs(
-                        Stream.of(RpcRequest.class.getPermittedSubclasses())
-                                .map(type ->
-                                        Objects.requireNonNull(type.getEnclosingClass())
-                                                .getSimpleName())
-                                .toList());
+                .hasSameElementsAs(RequestType.all().stream().map(RequestType::name).toList());
     }
 
     @TestFactory

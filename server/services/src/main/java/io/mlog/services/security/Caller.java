@@ -1,5 +1,6 @@
 package io.mlog.services.security;
 
+import io.mlog.model.AccessCheck;
 import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>What a request names is {@link #check checked} or {@link #require required}, which leaves an
  * audit line when it is not granted. Lists are filtered by {@link #may}, which leaves none.
  */
-public interface Caller {
+public interface Caller extends AccessCheck {
     /** The broker itself: may do everything, and leaves no audit line. */
     Caller UNRESTRICTED =
             new Caller() {
@@ -128,6 +129,7 @@ public interface Caller {
     }
 
     /** As {@link #check}, and throws the {@link #refusal} for a no. */
+    @Override
     default void require(Operation operation, ResourceType type, String name) {
         if (!check(operation, type, name)) {
             throw refusal(operation, type, name);
@@ -135,6 +137,7 @@ public interface Caller {
     }
 
     /** {@link #isGranted} on the cluster. */
+    @Override
     default boolean isGrantedOnCluster(Operation operation) {
         return isGranted(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
@@ -145,6 +148,7 @@ public interface Caller {
     }
 
     /** {@link #require} on the cluster. */
+    @Override
     default void requireCluster(Operation operation) {
         require(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
@@ -160,11 +164,13 @@ public interface Caller {
      *
      * @param action what the caller attempts, such as {@code restore a backup}
      */
+    @Override
     default void requireAccessAdmin(String action) {
         requireCluster(Operation.ALTER);
     }
 
     /** Creating and deleting a topic can be granted on it, or on the cluster for all. */
+    @Override
     default void requireClusterOrTopic(Operation operation, String topic) {
         if (!isGrantedOnCluster(operation)) {
             require(operation, ResourceType.TOPIC, topic);
@@ -172,6 +178,7 @@ public interface Caller {
     }
 
     /** A producer id is for whoever may write to some topic. */
+    @Override
     default void requireProducer() {
         if (!isGrantedSomeTopic()) {
             requireCluster(Operation.IDEMPOTENT_WRITE);

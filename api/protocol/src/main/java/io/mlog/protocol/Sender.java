@@ -1,0 +1,11 @@
+package io.mlog.protocol;
+
+/** Who sends a request. Only {@link Requires its permissions} restrict who is served. */
+public enum Sender {
+    /** Clients. The JSON RPC reference describes the request. */
+    CLIENT,
+    /** Clients, and also the pages of the console, which passes the request on unchanged. */
+    CONSOLE,
+    /** Only brokers. The request is not part of the documented interface. */
+    BROKER
+}
