@@ -1,11 +1,9 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.mlog.formats.Import;
 import io.mlog.formats.Incompatibility;
 import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.InvalidValueException;
-import io.mlog.formats.JsonTrees;
 import io.mlog.formats.Limits;
 import io.mlog.formats.ParsedSchema;
 import io.mlog.formats.Sampling;
@@ -119,7 +117,7 @@ public final class AvroSchema implements ParsedSchema {
     @Override
     public byte[] toJson(ByteBuffer indexes, ByteBuffer payload, int maxBytes) {
         var json = new BoundedBytes(maxBytes);
-        try (JsonGenerator out = JsonTrees.STREAMS.createGenerator(json)) {
+        try (var out = new Decoding(json)) {
             codec.print(payload, out, 0);
             requireEnd(payload);
         } catch (BoundedBytes.Full e) {
@@ -137,7 +135,7 @@ public final class AvroSchema implements ParsedSchema {
 
     @Override
     public byte[] fromJson(byte[] json, Optional<String> message, int maxBytes) {
-        var out = new Encoding(maxBytes);
+        var out = new Encoding(maxBytes, new Budget(Encoding.STEPS));
         try {
             out.write(codec, JsonValues.read(json), 0);
         } catch (BoundedBytes.Full e) {

@@ -50,7 +50,15 @@ final class BoundedBytes extends OutputStream {
         size = newSize;
     }
 
+    byte at(int index) {
+        return bytes[index];
+    }
+
+    byte[] copyFrom(int start) {
+        return Arrays.copyOfRange(bytes, start, size);
+    }
+
     byte[] toByteArray() {
-        return Arrays.copyOf(bytes, size);
+        return copyFrom(0);
     }
 }

@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +14,7 @@ interface Codec {
     void skip(ByteBuffer in, int depth);
 
     /** Checks a value and writes it as JSON. */
-    void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException;
+    void print(ByteBuffer in, Decoding out, int depth) throws IOException;
 
     /** Whether this type takes JSON of this kind, such as a string. It does not look inside. */
     boolean takes(JsonNode value);

@@ -2,7 +2,6 @@ package io.mlog.formats.avro;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.formats.InvalidValueException;
 import io.mlog.formats.Limits;
@@ -29,7 +28,7 @@ record CollectionCodec(Codec element, boolean isMap) implements Codec {
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         if (isMap) {
             out.writeStartObject();
             read(in, out, depth);
@@ -41,7 +40,7 @@ record CollectionCodec(Codec element, boolean isMap) implements Codec {
         }
     }
 
-    private void read(ByteBuffer in, @Nullable JsonGenerator out, int depth) throws IOException {
+    private void read(ByteBuffer in, @Nullable Decoding out, int depth) throws IOException {
         int inner = Binary.deeper(depth);
         int total = 0;
         for (long header = Binary.readLong(in); header != 0; header = Binary.readLong(in)) {
@@ -85,7 +84,7 @@ record CollectionCodec(Codec element, boolean isMap) implements Codec {
         return (int) count;
     }
 
-    private void readElement(ByteBuffer in, @Nullable JsonGenerator out, int index, int depth)
+    private void readElement(ByteBuffer in, @Nullable Decoding out, int index, int depth)
             throws IOException {
         int keyLength = isMap ? Binary.skipString(in) : 0;
         int keyStart = in.position() - keyLength;

@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -29,7 +28,7 @@ record DecimalCodec(BytesCodec bytes, int precision, int scale) implements Codec
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         byte[] unscaled = bytes.read(in);
         if (unscaled.length > MAX_BYTES) {
             throw Binary.invalid("the decimal is longer than " + MAX_BYTES + " bytes");

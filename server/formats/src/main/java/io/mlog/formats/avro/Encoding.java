@@ -12,7 +12,7 @@ import java.util.Map;
 /** The state of encoding one JSON document. */
 final class Encoding {
     /** Twenty steps for each token of the largest document. */
-    private static final int STEPS = 20 * JsonTrees.MAX_TOKENS;
+    static final int STEPS = 20 * JsonTrees.MAX_TOKENS;
 
     /** The cost of catching a JDK exception, which records its stack trace. */
     static final int FAILURE_STEPS = 200;
@@ -21,15 +21,16 @@ final class Encoding {
     private static final int BYTES_PER_STEP = 16;
 
     private final BoundedBytes bytes;
-    private final Budget budget = new Budget(STEPS);
+    private final Budget budget;
     private final IdentityHashMap<JsonNode, Map<UnionCodec, UnionCodec.Choice>> choices =
             new IdentityHashMap<>();
     private int conversions;
     private int openAttempts;
     private boolean inDefault;
 
-    Encoding(int maxBytes) {
-        bytes = new BoundedBytes(maxBytes);
+    Encoding(int maxBytes, Budget budget) {
+        this.bytes = new BoundedBytes(maxBytes);
+        this.budget = budget;
     }
 
     BoundedBytes bytes() {
@@ -75,8 +76,12 @@ final class Encoding {
 
     /** Notes whether decoding would give other JSON. A union prefers the branch that keeps it. */
     void converted(boolean differs) {
-        if (differs && countsConversions()) {
-            conversions++;
+        addConversions(differs ? 1 : 0);
+    }
+
+    void addConversions(int count) {
+        if (countsConversions()) {
+            conversions += count;
         }
     }
 

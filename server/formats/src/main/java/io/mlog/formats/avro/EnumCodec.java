@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +25,7 @@ final class EnumCodec implements Codec {
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         out.writeString(symbols.get(Binary.readIndex(in, symbols.size(), "enum")));
     }
 

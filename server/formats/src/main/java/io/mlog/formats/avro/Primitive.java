@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -39,7 +38,7 @@ enum Primitive implements Codec {
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         switch (this) {
             case NULL -> out.writeNull();
             case BOOLEAN -> out.writeBoolean(Binary.readBoolean(in));

@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.formats.InvalidValueException;
 import java.io.IOException;
@@ -81,7 +80,7 @@ final class RecordCodec implements Codec {
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         int inner = inner(depth);
         out.writeStartObject();
         for (int i = 0; i < codecs.length; i++) {
@@ -116,6 +115,25 @@ final class RecordCodec implements Codec {
             }
         }
         return null;
+    }
+
+    int size() {
+        return fields.size();
+    }
+
+    String fieldName(int index) {
+        return fields.get(index).name();
+    }
+
+    /** Whether this record has a field for each field name of the other one. */
+    boolean hasFieldsOf(RecordCodec other, Budget budget) {
+        for (Schema.Field field : other.fields) {
+            budget.spend(1);
+            if (type.getField(field.name()) == null) {
+                return false;
+            }
+        }
+        return true;
     }
 
     long knownKeys(JsonNode object, Encoding out) {

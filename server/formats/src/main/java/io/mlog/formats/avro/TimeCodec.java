@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -58,7 +57,7 @@ record TimeCodec(Kind kind, Primitive underlying, long unitsPerSecond) implement
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         long units = underlying == Primitive.INT ? Binary.readInt(in) : Binary.readLong(in);
         if (hasText(units)) {
             out.writeString(format(units));

@@ -1,6 +1,5 @@
 package io.mlog.formats.avro;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +21,7 @@ record UuidCodec(Codec underlying) implements Codec {
     }
 
     @Override
-    public void print(ByteBuffer in, JsonGenerator out, int depth) throws IOException {
+    public void print(ByteBuffer in, Decoding out, int depth) throws IOException {
         if (underlying instanceof BytesCodec fixed) {
             ByteBuffer halves = ByteBuffer.wrap(fixed.read(in));
             out.writeString(new UUID(halves.getLong(), halves.getLong()).toString());

@@ -339,6 +339,32 @@ class AvroLimitsTest {
     }
 
     @Test
+    void nestedNamesDoNotMultiplyAttempts() {
+        String next = field("next", "['null','A','B']");
+        AvroSchema schema = parse("[" + record("A", next) + "," + record("B", next) + "]");
+        byte[] record = hex("02" + "0402".repeat(45) + "00");
+
+        assertThat(fromJson(schema, toJson(schema, record))).isEqualTo(record);
+    }
+
+    @Test
+    void branchesAreNamedOnceARecordHasTooManyToCheck() {
+        AvroSchema schema = parse("{'type':'array','items':['int','long']}");
+
+        assertThat(
+                        toJson(
+                                schema,
+                                hex(
+                                        "c0cf24"
+                                                + "0000".repeat(200_000)
+                                                + "0202".repeat(100_000)
+                                                + "00"),
+                                8 << 20))
+                .startsWith("[0,0,")
+                .contains(json("{'int':0},{'long':1}"));
+    }
+
+    @Test
     void extremeExponentsInAUnionAreNotExpanded() {
         AvroSchema schema = parse("['long','float','double']");
         assertThat(toJson(schema, fromJson(schema, "1e-999999999"))).isEqualTo("0.0");

@@ -54,7 +54,10 @@ class AvroPropertiesTest {
     private record Case(RandomAvro random, String text, Schema library, AvroSchema ours) {
         static Case of(long seed, double noise) {
             var random = new RandomAvro(seed, noise);
-            String text = random.schema();
+            return of(random, random.schema());
+        }
+
+        static Case of(RandomAvro random, String text) {
             return new Case(
                     random,
                     text,
@@ -121,13 +124,24 @@ class AvroPropertiesTest {
                 String json = toJson(c.ours, written);
                 byte[] encoded = fromJson(c.ours, json);
                 assertThat(toJson(c.ours, encoded)).as("seed %d: %s", seed, c.text).isEqualTo(json);
-                Object read = c.read(encoded);
-                // JSON does not keep a union's branch or the padding of a decimal.
-                if (!Pattern.compile("'(type|items|values)':\\[|^\\[|decimal")
-                        .matcher(c.text.replace('"', '\''))
-                        .find()) {
-                    assertThat(read).as("seed %d: %s", seed, c.text).isEqualTo(c.read(written));
-                }
+                assertThat(encoded)
+                        .as("seed %d: %s in %s", seed, json, c.text)
+                        .isEqualTo(c.write(value, false));
+            }
+        }
+    }
+
+    @Test
+    void aValueKeepsItsBranchInAnAmbiguousUnion() throws IOException {
+        for (int seed = 0; seed < 5 * SEEDS; seed++) {
+            var random = new RandomAvro(seed, 0);
+            Case c = Case.of(random, random.ambiguousSchema());
+            for (int i = 0; i < 20; i++) {
+                byte[] written = c.write(random.value(c.library, 0), false);
+                String json = toJson(c.ours, written);
+                assertThat(fromJson(c.ours, json))
+                        .as("seed %d: %s in %s", seed, json, c.text)
+                        .isEqualTo(written);
             }
         }
     }

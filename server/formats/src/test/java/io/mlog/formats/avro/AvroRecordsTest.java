@@ -72,6 +72,15 @@ class AvroRecordsTest {
                     ['double',{'type':'bytes','logicalType':'decimal','precision':9,'scale':1}] | 020806000001 | 10066329.7
                     ['bytes','string']  | 0206616263         | 'abc'
                     ['string',{'type':'map','values':'string'}] | 02020c737472696e67027800 | {'string':'x'}
+                    ['string','bytes']  | 000841413d3d       | 'AA=='
+                    ['string','bytes']  | 020200             | {'bytes':'AA=='}
+                    ['float','double']  | 02000000000000f83f | {'double':1.5}
+                    ['int','long']      | 0202               | {'long':1}
+                    ['double','string'] | 02064e614e         | {'string':'NaN'}
+                    ['string',{'type':'int','logicalType':'date'}] | 0200 | {'int':'1970-01-01'}
+                    ['string',{'type':'enum','name':'n.E','symbols':['A']}] | 0200 | {'n.E':'A'}
+                    ['string','bytes',{'type':'map','values':'string'}] | 020200 | {'bytes':'AA=='}
+                    ['string','bytes',{'type':'map','values':'string'}] | 04020a62797465730841413d3d00 | {'map':{'bytes':'AA=='}}
                     """)
     void bytesAndJsonCorrespond(String type, String bytes, String text) {
         AvroSchema schema = parse(type);
@@ -242,6 +251,25 @@ class AvroRecordsTest {
         assertThat(fromJson(schema, "{'A':{'id':1}}")).isEqualTo(hex("00 02 00"));
         assertThatThrownBy(() -> fromJson(schema, "{'id':'','y':1,'z':1}"))
                 .hasMessage("field 'z': the record C has no such field");
+    }
+
+    @Test
+    void recordsWithTheSameFieldsAreAllNamed() {
+        String id = field("id", "'int'");
+        String at = field("at", "'int'");
+        String events =
+                String.join(
+                        ",",
+                        record("shop.Created", id, at),
+                        record("shop.Cancelled", at, id),
+                        record("shop.Paid", id));
+        AvroSchema schema = parse("{'type':'array','items':[" + events + "]}");
+        byte[] record = hex("06 000204 020402 0402 00");
+        String text =
+                "[{'shop.Created':{'id':1,'at':2}},{'shop.Cancelled':{'at':2,'id':1}},{'id':1}]";
+
+        assertThat(toJson(schema, record)).isEqualTo(json(text));
+        assertThat(fromJson(schema, text)).isEqualTo(record);
     }
 
     @Test

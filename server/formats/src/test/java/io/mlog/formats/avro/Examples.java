@@ -52,8 +52,12 @@ final class Examples {
     }
 
     static String toJson(AvroSchema schema, byte[] payload) {
+        return toJson(schema, payload, MAX_BYTES);
+    }
+
+    static String toJson(AvroSchema schema, byte[] payload, int maxBytes) {
         ByteBuffer buffer = ByteBuffer.wrap(payload).asReadOnlyBuffer();
-        return new String(schema.toJson(buffer, buffer, MAX_BYTES), UTF_8);
+        return new String(schema.toJson(buffer, buffer, maxBytes), UTF_8);
     }
 
     static byte[] fromJson(AvroSchema schema, String text) {

@@ -1,5 +1,6 @@
 package io.mlog.formats.avro;
 
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,9 +41,15 @@ final class RandomAvro {
                     "AA==",
                     "1.5",
                     "string",
+                    "bytes",
+                    "map",
+                    "f0",
                     "2020-01-01",
                     "é€😀\n\"",
                     "a longer ASCII text");
+
+    private static final List<Double> SPECIAL_NUMBERS =
+            List.of(Double.NaN, Double.NEGATIVE_INFINITY, -0.0, 0.0, 1.0, 1.5, 0.125);
 
     private final Random random;
     private final Random noise;
@@ -63,6 +70,40 @@ final class RandomAvro {
 
     String schema() {
         return Examples.json(random.nextInt(4) == 0 ? union(3) : record(3));
+    }
+
+    /** A union whose branches often have the same JSON, or that of another branch's wrapper. */
+    String ambiguousSchema() {
+        return Examples.json(ambiguousUnion(2));
+    }
+
+    private String ambiguousUnion(int depth) {
+        Map<String, String> branches = new LinkedHashMap<>();
+        for (int i = random.nextInt(5); i >= 0; i--) {
+            int kind = random.nextInt(depth == 0 ? 3 : 6);
+            String inner = kind < 3 ? "" : ambiguousUnion(depth - 1);
+            String name = "T" + names++;
+            switch (kind) {
+                case 0, 1 -> {
+                    String leaf = LEAVES.get(random.nextInt(LEAVES.size()));
+                    branches.put(leaf.split("'")[leaf.startsWith("{") ? 3 : 1], leaf);
+                }
+                case 2 ->
+                        branches.put(
+                                name, "{'type':'enum','name':'" + name + "','symbols':['S0']}");
+                case 3 -> branches.put("map", "{'type':'map','values':" + inner + "}");
+                default -> {
+                    String field =
+                            List.of("f0", "f0", "bytes", "map", "T" + names).get(random.nextInt(5));
+                    String fields = Examples.field(field, inner);
+                    if (random.nextInt(3) == 0) {
+                        fields += "," + Examples.field("g", "'int','default':0");
+                    }
+                    branches.put(name, Examples.record("n." + name, fields));
+                }
+            }
+        }
+        return "[" + String.join(",", branches.values()) + "]";
     }
 
     private String type(int depth, boolean inUnion) {
@@ -142,10 +183,22 @@ final class RandomAvro {
             case BOOLEAN -> random.nextBoolean();
             case INT -> random.nextInt() >> random.nextInt(32);
             case LONG -> random.nextLong() >> random.nextInt(64);
-            case FLOAT -> Float.intBitsToFloat(random.nextInt() & (-1 << random.nextInt(32)));
-            case DOUBLE -> Double.longBitsToDouble(random.nextLong() & (-1L << random.nextInt(64)));
+            case FLOAT ->
+                    (float)
+                            floating(
+                                    Float.intBitsToFloat(
+                                            random.nextInt() & (-1 << random.nextInt(32))));
+            case DOUBLE ->
+                    floating(
+                            Double.longBitsToDouble(
+                                    random.nextLong() & (-1L << random.nextInt(64))));
             case STRING -> text();
-            case BYTES -> ByteBuffer.wrap(bytes(random.nextInt(10)));
+            // Serializers write a decimal without padding.
+            case BYTES ->
+                    ByteBuffer.wrap(
+                            type.getLogicalType() == null
+                                    ? bytes(random.nextInt(10))
+                                    : new BigInteger(bytes(1 + random.nextInt(9))).toByteArray());
             case FIXED -> new GenericData.Fixed(type, bytes(type.getFixedSize()));
             case ENUM ->
                     new GenericData.EnumSymbol(
@@ -177,6 +230,13 @@ final class RandomAvro {
                 yield record;
             }
         };
+    }
+
+    /** JSON has only one NaN. */
+    private double floating(double number) {
+        return Double.isNaN(number) || random.nextInt(3) == 0
+                ? SPECIAL_NUMBERS.get(random.nextInt(SPECIAL_NUMBERS.size()))
+                : number;
     }
 
     private String text() {
