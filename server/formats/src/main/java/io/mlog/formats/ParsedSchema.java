@@ -94,7 +94,17 @@ public interface ParsedSchema {
     }
 
     /**
-     * Returns a payload as compact JSON in UTF-8, on one line.
+     * The full name of a record's Protobuf message, which {@link #fromJson} needs.
+     *
+     * @throws InvalidValueException if the indexes name no message
+     */
+    default Optional<String> messageName(ByteBuffer indexes, ByteBuffer payload) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a payload as compact JSON in UTF-8, on one line. {@link #fromJson} turns that JSON
+     * into the same value, or rejects it if the value violates the schema.
      *
      * @throws InvalidValueException if it cannot be read, or the JSON would exceed {@code maxBytes}
      */

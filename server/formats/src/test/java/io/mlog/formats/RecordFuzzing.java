@@ -99,7 +99,10 @@ public abstract class RecordFuzzing implements FuzzTarget {
         try {
             encoded.map(ByteBuffer::wrap).ifPresent(bytes -> schema.validate(bytes, bytes));
         } catch (InvalidValueException e) {
-            throw new AssertionError("the encoded record is invalid", e);
+            // Protobuf's unknown fields are invalid, but are encoded on request.
+            if (!new String(payload, ISO_8859_1).contains("@unknown")) {
+                throw new AssertionError("the encoded record is invalid", e);
+            }
         }
         if (json.or(() -> encoded).filter(result -> result.length > MAX_BYTES).isPresent()) {
             throw new AssertionError("the result exceeds its limit");

@@ -14,7 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.PrimitiveIterator;
 
-/** Decodes a payload to JSON by the proto3 mapping, with the field names as declared. */
+/**
+ * Decodes a payload to JSON by the proto3 mapping, with the field names as declared. What that
+ * mapping would lose goes under {@link JsonForm#UNKNOWN}.
+ */
 final class JsonDecoder {
     private final JsonGenerator json;
 
@@ -23,7 +26,7 @@ final class JsonDecoder {
     }
 
     static byte[] decode(MessageType type, ByteBuffer payload, int maxBytes) {
-        PayloadValidator.requireReadable(type, payload);
+        PayloadValidator.requireReadable(type, payload, 1);
         LimitedOutput out = new LimitedOutput(maxBytes);
         try {
             JsonGenerator json = JsonTrees.STREAMS.createGenerator(out);
@@ -39,15 +42,44 @@ final class JsonDecoder {
         switch (message.type.form) {
             case OBJECT -> object(message);
             case TIMESTAMP, DURATION -> time(message);
-            case UNWRAPPED -> field(message, message.at(0));
-            case VALUE -> {
-                if (message.fields().isEmpty()) {
-                    json.writeNull();
+            case UNWRAPPED, VALUE -> {
+                if (hasPlainJson(message)) {
+                    field(message, content(message));
                 } else {
-                    field(message, message.fields().iterator().next());
+                    json.writeStartObject();
+                    json.writeBinaryField(JsonForm.UNKNOWN, message.wire());
+                    json.writeEndObject();
                 }
             }
         }
+    }
+
+    /** The only field of a wrapper, Struct or ListValue, or the kind of a Value. */
+    private static Values content(MessageView message) {
+        return message.fields().isEmpty() ? message.at(0) : message.fields().iterator().next();
+    }
+
+    /** Whether the JSON of a message's {@link #content} would be encoded as the same message. */
+    private static boolean hasPlainJson(MessageView message) {
+        if (message.hasUnknown()) {
+            return false;
+        }
+        Values content = content(message);
+        if (message.type.form == JsonForm.UNWRAPPED) {
+            return !content.field.map
+                    || content.count() == 0
+                    || !new String(content.message(0).at(0).bytes(0), UTF_8)
+                            .equals(JsonForm.UNKNOWN);
+        }
+        return content.count() > 0
+                && switch (content.field.type) {
+                    case ENUM -> content.number() == 0;
+                    case DOUBLE -> Double.isFinite(Double.longBitsToDouble(content.number()));
+                    case MESSAGE ->
+                            content.field.message().form != JsonForm.UNWRAPPED
+                                    || hasPlainJson(content.merged());
+                    default -> true;
+                };
     }
 
     private void object(MessageView message) throws IOException {
@@ -58,6 +90,9 @@ final class JsonDecoder {
                 field(message, values);
             }
         }
+        if (message.hasUnknown()) {
+            json.writeBinaryField(JsonForm.UNKNOWN, message.unknown());
+        }
         json.writeEndObject();
     }
 
@@ -66,7 +101,7 @@ final class JsonDecoder {
         TimeValue time =
                 new TimeValue(
                         message.type.form, message.at(0).number(), (int) message.at(1).number());
-        if (time.inRange()) {
+        if (time.inRange() && !message.hasUnknown()) {
             json.writeString(time.text());
         } else {
             object(message);
@@ -149,8 +184,12 @@ final class JsonDecoder {
 
     private void enumValue(Field field, int number) throws IOException {
         var known = field.descriptor.getEnumType().findValueByNumber(number);
-        if (field.isNullValue()) {
+        if (field.isNullValue() && number == 0) {
             json.writeNull();
+        } else if (known == null && field.closedEnum) {
+            json.writeStartObject();
+            json.writeNumberField(JsonForm.UNKNOWN, number);
+            json.writeEndObject();
         } else if (known == null) {
             json.writeNumber(number);
         } else {

@@ -13,10 +13,12 @@ import io.mlog.formats.JsonTrees;
 import io.mlog.formats.protobuf.WireOutput.Span;
 import io.mlog.protocol.JsonErrors;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes JSON as a payload while it reads it. Like the libraries, it orders fields by number and
@@ -53,10 +55,61 @@ final class JsonEncoder {
         switch (type.form) {
             case OBJECT -> object(type);
             case TIMESTAMP, DURATION -> time(type);
-            case UNWRAPPED -> field(type.at(0));
-            case VALUE -> field(type.at(indexOfKind()));
+            case UNWRAPPED, VALUE -> {
+                if (json.hasToken(JsonToken.START_OBJECT) && JsonForm.UNKNOWN.equals(firstName())) {
+                    out.append(wireFields(type));
+                    requireEndAfterUnknown();
+                } else {
+                    field(type.at(type.form == JsonForm.VALUE ? indexOfKind() : 0));
+                }
+            }
         }
         depth--;
+    }
+
+    /** Enters an object, unless {@link #message} already has. Returns null if it is empty. */
+    private @Nullable String firstName() throws IOException {
+        if (!json.hasToken(JsonToken.FIELD_NAME) && !json.hasToken(JsonToken.END_OBJECT)) {
+            expect(JsonToken.START_OBJECT, "an object");
+            json.nextToken();
+        }
+        return json.hasToken(JsonToken.FIELD_NAME) ? json.currentName() : null;
+    }
+
+    /** Reads the value of {@link JsonForm#UNKNOWN} as fields of this type in the wire format. */
+    private byte[] wireFields(MessageType type) throws IOException {
+        try {
+            json.nextToken();
+            expect(JsonToken.VALUE_STRING, "a base64 string");
+            byte[] fields = base64(json.getText());
+            PayloadValidator.requireReadable(type, ByteBuffer.wrap(fields), depth);
+            return fields;
+        } catch (InvalidValueException e) {
+            throw e.within(JsonForm.UNKNOWN);
+        }
+    }
+
+    /** A declared field among them would replace the value that the JSON shows. */
+    private byte[] undeclaredFields(MessageType type) throws IOException {
+        byte[] fields = wireFields(type);
+        for (WireInput in = new WireInput(ByteBuffer.wrap(fields)); in.hasMore(); ) {
+            int tag = in.tag();
+            Field declared = type.field(tag >>> 3);
+            if (declared != null) {
+                throw new InvalidValueException(
+                        JsonForm.UNKNOWN,
+                        "it contains the declared field '%s': set that field by its name instead"
+                                .formatted(declared.name));
+            }
+            in.skip(tag, 0);
+        }
+        return fields;
+    }
+
+    private void requireEndAfterUnknown() throws IOException {
+        if (json.nextToken() != JsonToken.END_OBJECT) {
+            throw new InvalidValueException(JsonForm.UNKNOWN, "it must be the only key here");
+        }
     }
 
     /** The member of google.protobuf.Value for the current token. */
@@ -65,7 +118,7 @@ final class JsonEncoder {
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> 1;
             case VALUE_STRING -> 2;
             case VALUE_TRUE, VALUE_FALSE -> 3;
-            case START_OBJECT -> 4;
+            case FIELD_NAME, END_OBJECT -> 4;
             case START_ARRAY -> 5;
             default -> 0;
         };
@@ -83,13 +136,17 @@ final class JsonEncoder {
     }
 
     private void object(MessageType type) throws IOException {
-        expect(JsonToken.START_OBJECT, "an object");
         int start = out.size();
         Map<Integer, Span> written = new TreeMap<>();
         Map<OneofDescriptor, Field> oneofs = new HashMap<>();
         boolean ordered = true;
         int previous = 0;
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        byte[] unknown = {};
+        for (String name = firstName(); name != null; name = json.nextFieldName()) {
+            if (name.equals(JsonForm.UNKNOWN)) {
+                unknown = undeclaredFields(type);
+                continue;
+            }
             Field field = type.field(name);
             if (field == null) {
                 throw new InvalidValueException(name, type.fullName() + " has no such field");
@@ -108,6 +165,7 @@ final class JsonEncoder {
         if (!ordered) {
             out.reorder(start, written.values());
         }
+        out.append(unknown);
     }
 
     private static boolean acceptsNull(Field field) {
@@ -169,10 +227,9 @@ final class JsonEncoder {
     }
 
     private void map(Field field) throws IOException {
-        expect(JsonToken.START_OBJECT, "an object");
         Field key = field.message().at(0);
         depth++;
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = firstName(); name != null; name = json.nextFieldName()) {
             WireInput.requireDepth(depth);
             try {
                 int start = out.open(field);
@@ -219,6 +276,15 @@ final class JsonEncoder {
         if (token == JsonToken.VALUE_NULL && field.isNullValue()) {
             return 0;
         }
+        if (token == JsonToken.START_OBJECT
+                && field.closedEnum
+                && JsonForm.UNKNOWN.equals(firstName())) {
+            json.nextToken();
+            expect(JsonToken.VALUE_NUMBER_INT, "a number");
+            int number = json.getIntValue();
+            requireEndAfterUnknown();
+            return number;
+        }
         if (field.type == BOOL
                 ? !token.isBoolean()
                 : !token.isNumeric() && token != JsonToken.VALUE_STRING) {
@@ -253,7 +319,7 @@ final class JsonEncoder {
     private InvalidValueException mismatch(String expected) throws IOException {
         String found =
                 switch (json.currentToken()) {
-                    case START_OBJECT -> "an object";
+                    case START_OBJECT, FIELD_NAME, END_OBJECT -> "an object";
                     case START_ARRAY -> "an array";
                     case VALUE_STRING -> "a string";
                     default -> json.getText();

@@ -14,6 +14,13 @@ enum JsonForm {
     /** Any JSON value: google.protobuf.Value. */
     VALUE;
 
+    /**
+     * The key for what the proto3 mapping would lose. In a message, it holds the undeclared fields
+     * in Base64. As the only key, it holds a whole wrapper, Struct, ListValue or Value, or a number
+     * that a closed enum does not declare.
+     */
+    static final String UNKNOWN = "@unknown";
+
     private static final String PACKAGE = "google.protobuf.";
 
     /** It checks the fields too, because a schema can declare these names in another way. */

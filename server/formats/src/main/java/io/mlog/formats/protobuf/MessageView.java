@@ -4,22 +4,25 @@ import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
 
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.WireFormat;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.PrimitiveIterator;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of one message in a payload that {@link PayloadValidator} found readable. It applies
  * the rules for fields that occur several times: the last scalar and the last member of a oneof
  * win, messages merge, and lists concatenate.
  *
- * <p>It keeps only positions, and only of this message. A nested message is read when it is needed,
- * so memory depends on the messages from the root to here, and is limited.
+ * <p>It keeps only positions and unknown fields, and only of this message. A nested message is read
+ * when it is needed, so memory depends on the messages from the root to here, and is limited.
  */
 final class MessageView {
     /** Allows 2.5 million elements or 100,000 map keys. */
@@ -31,6 +34,9 @@ final class MessageView {
     private final ByteBuffer payload;
     private final Map<Integer, Values> fields = new TreeMap<>();
     private final Map<OneofDescriptor, Field> oneofs = new HashMap<>();
+
+    /** The fields that the type does not declare; null if there are none. */
+    private @Nullable ByteArrayOutputStream unknown;
 
     /** Includes the enclosing messages. */
     private int heldBytes;
@@ -59,6 +65,30 @@ final class MessageView {
         return values == null ? new Values(field) : values;
     }
 
+    boolean hasUnknown() {
+        return unknown != null;
+    }
+
+    /** The fields that the type does not declare, in the wire format. */
+    byte[] unknown() {
+        return unknown == null ? new byte[0] : unknown.toByteArray();
+    }
+
+    /** The whole message in the wire format. */
+    byte[] wire() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (Values values : fields()) {
+            for (int i = 0; i < values.count; i++) {
+                WireInput in = new WireInput(payload);
+                in.position = values.positions[i];
+                in.skip(in.tag(), 0);
+                out.writeBytes(in.since(values.positions[i]));
+            }
+        }
+        out.writeBytes(unknown());
+        return out.toByteArray();
+    }
+
     /** Counts an entry of a hash table that the caller keeps while it uses this message. */
     void holdEntry() {
         hold(ENTRY_BYTES);
@@ -82,6 +112,10 @@ final class MessageView {
             Field field = type.field(tag >>> 3);
             if (field != null) {
                 valuesOf(field).add(position);
+            } else {
+                hold(in.position - position);
+                unknown = Objects.requireNonNullElseGet(unknown, ByteArrayOutputStream::new);
+                unknown.writeBytes(in.since(position));
             }
         }
     }

@@ -56,7 +56,7 @@ final class OptionPrinter {
     private void addEncoded(List<String> lines, Message options) {
         MessageType type = types.of(options.getDescriptorForType());
         ByteBuffer bytes = ByteBuffer.wrap(options.toByteArray());
-        PayloadValidator.requireReadable(type, bytes);
+        PayloadValidator.requireReadable(type, bytes, 1);
         for (Values values : MessageView.of(type, bytes).fields()) {
             if (editions && values.field.name.equals("features")) {
                 values.merged().fields().forEach(feature -> add(lines, "features.", feature));

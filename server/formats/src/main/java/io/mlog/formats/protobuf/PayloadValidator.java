@@ -34,9 +34,9 @@ final class PayloadValidator {
         this.strict = strict;
     }
 
-    /** Checks the framing, wire types, strings and depth. */
-    static void requireReadable(MessageType type, ByteBuffer payload) {
-        new PayloadValidator(payload, false).message(type, 1, NO_GROUP);
+    /** Checks the framing, wire types, strings and depth. The outermost message has depth 1. */
+    static void requireReadable(MessageType type, ByteBuffer payload, int depth) {
+        new PayloadValidator(payload, false).message(type, depth, NO_GROUP);
     }
 
     /**

@@ -139,6 +139,11 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public Optional<String> messageName(ByteBuffer indexes, ByteBuffer payload) {
+        return Optional.of(messages.read(indexes, payload).fullName());
+    }
+
+    @Override
     public Optional<String> sample(Optional<String> message) {
         MessageType type = messages.named(message);
         return Sampling.find(this, message, sampling -> new ProtobufSample(sampling).of(type));

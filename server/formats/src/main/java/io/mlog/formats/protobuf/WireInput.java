@@ -97,6 +97,13 @@ final class WireInput {
         return value;
     }
 
+    /** The bytes from an earlier position to the cursor. */
+    byte[] since(int start) {
+        byte[] read = new byte[position - start];
+        bytes.get(start, read);
+        return read;
+    }
+
     void skip(int tag, int depth) {
         switch (tag & 7) {
             case WIRETYPE_VARINT, WIRETYPE_FIXED32, WIRETYPE_FIXED64 -> bits(tag & 7);

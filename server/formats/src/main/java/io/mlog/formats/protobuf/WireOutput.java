@@ -65,9 +65,14 @@ final class WireOutput {
     void bytes(Field field, byte[] value) {
         tag(field.number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
         varint(value.length);
-        reserve(value.length);
-        System.arraycopy(value, 0, bytes, size, value.length);
-        size += value.length;
+        append(value);
+    }
+
+    /** Writes bytes that are already in the wire format. */
+    void append(byte[] encoded) {
+        reserve(encoded.length);
+        System.arraycopy(encoded, 0, bytes, size, encoded.length);
+        size += encoded.length;
     }
 
     /** Starts a message, a group or a packed list. The result is for {@link #close}. */

@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.mlog.formats.InvalidValueException;
 import io.mlog.scale.Scale;
 import java.util.Arrays;
@@ -53,8 +54,39 @@ class ProtobufReaderPropertyTest {
               enum E { A = 1; B = 7; }
             }
             """;
+    private static final String WELL_KNOWN =
+            """
+            syntax = "proto3";
+            import "google/protobuf/any.proto"; import "google/protobuf/duration.proto";
+            import "google/protobuf/field_mask.proto"; import "google/protobuf/struct.proto";
+            import "google/protobuf/timestamp.proto"; import "google/protobuf/wrappers.proto";
+            message M {
+              google.protobuf.Any a = 1; google.protobuf.Duration b = 2; google.protobuf.FieldMask c = 3;
+              google.protobuf.Struct d = 4; repeated google.protobuf.Value e = 5; google.protobuf.Value f = 6;
+              google.protobuf.ListValue g = 7; google.protobuf.Timestamp h = 8;
+              repeated google.protobuf.DoubleValue i = 9; google.protobuf.BytesValue j = 10;
+              optional google.protobuf.NullValue k = 11;
+            }
+            """;
 
     private final Random random = new Random(34);
+
+    /** Whether random messages get fields and enum numbers that their schema does not declare. */
+    private boolean undeclared;
+
+    @ParameterizedTest
+    @ValueSource(strings = {PROTO3, PROTO2, WELL_KNOWN})
+    void undeclaredFieldsAndEnumNumbersSurviveJson(String text) {
+        undeclared = true;
+        ProtobufSchema schema = parse(text);
+        Descriptor type = type(text);
+        for (int i = 0; i < 3 * ROUNDS; i++) {
+            byte[] record = record(message(type, 0).toByteString());
+            String json = toJson(schema, record);
+
+            assertThat(fromJson(schema, json)).as(json).isEqualTo(record);
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {PROTO3, PROTO2})
@@ -219,7 +251,24 @@ class ProtobufReaderPropertyTest {
                 }
             }
         }
+        if (undeclared && random.nextInt(6) == 0) {
+            message.setUnknownFields(unknownFields(random.nextBoolean()));
+        }
         return message.build();
+    }
+
+    private UnknownFieldSet unknownFields(boolean withGroup) {
+        var field =
+                UnknownFieldSet.Field.newBuilder()
+                        .addVarint(random.nextLong())
+                        .addFixed32(random.nextInt())
+                        .addLengthDelimited(ByteString.copyFrom(Examples.hex("00ff")));
+        if (withGroup) {
+            field.addGroup(unknownFields(false));
+        }
+        return UnknownFieldSet.newBuilder()
+                .addField(100 + random.nextInt(100), field.build())
+                .build();
     }
 
     private Message entry(Descriptor type, int depth) {
@@ -239,9 +288,15 @@ class ProtobufReaderPropertyTest {
                     Double.longBitsToDouble(Double.doubleToLongBits(Double.longBitsToDouble(bits)));
             case BOOLEAN -> bits > 0;
             case STRING ->
-                    List.of("", "a", "plain and long", "\"\\\n\0", "é€😀").get(random.nextInt(5));
+                    List.of("", "@unknown", "plain and long", "\"\\\n\0", "é€😀")
+                            .get(random.nextInt(5));
             case BYTE_STRING -> ByteString.copyFrom(Examples.hex("00ff7f80"), 0, random.nextInt(5));
-            case ENUM -> field.getEnumType().getValues().get(random.nextInt(2));
+            case ENUM -> {
+                var values = field.getEnumType().getValues();
+                yield undeclared && random.nextInt(4) == 0
+                        ? field.getEnumType().findValueByNumberCreatingIfUnknown((int) bits)
+                        : values.get(random.nextInt(values.size()));
+            }
             case MESSAGE -> message(field.getMessageType(), depth + 1);
         };
     }

@@ -80,6 +80,10 @@ class ProtobufRecordsTest {
                     {"card":"\\ud800"}                 | unpaired surrogate
                     {"at":"today"}                     | field 'at': expected a timestamp
                     {"took":"5m"}                      | field 'took': expected a duration
+                    {"@unknown":"OAE="}                | it contains the declared field 'rank'
+                    {"@unknown":"mAY="}                | field '@unknown': the data ends
+                    {"total":{"@unknown":"","a":1}}    | field 'total.@unknown': it must be the only key
+                    {"total":{"a":1}}                  | field 'total': expected int64, but found an object
                     []                                 | expected an object, but found an array
                     {} {}                              | more text follows
                     {"deltas":[1                       | invalid JSON
@@ -115,12 +119,32 @@ class ProtobufRecordsTest {
     }
 
     @Test
-    void anUndeclaredFieldIsInvalidButCanBeDecodedWithoutIt() {
+    void anUndeclaredFieldIsInvalidButSurvivesAnEdit() {
         byte[] record = hex("00 3801 980601");
 
         assertThatThrownBy(() -> validate(ORDER, record))
                 .hasMessage("shop.v1.Order has no field with the number 99");
-        assertThat(toJson(ORDER, record)).isEqualTo("{\"rank\":1}");
+        assertThat(toJson(ORDER, record)).isEqualTo("{\"rank\":1,\"@unknown\":\"mAYB\"}");
+        assertThat(fromJson(ORDER, "{\"@unknown\":\"mAYB\",\"gift\":true,\"rank\":2}"))
+                .isEqualTo(hex("00 3802 900101 980601"));
+    }
+
+    @Test
+    void aNumberThatAClosedEnumLacksIsEncodedOnlyAsUnknown() {
+        ProtobufSchema schema = parse("enum E { A = 1; } message M { repeated E e = 1; }");
+        String json = "{\"e\":[\"A\",{\"@unknown\":2}]}";
+
+        assertThat(toJson(schema, hex("00 0801 0802"))).isEqualTo(json);
+        assertThat(fromJson(schema, json)).isEqualTo(hex("00 0801 0802"));
+        assertThatThrownBy(() -> fromJson(schema, "{\"e\":[2]}"))
+                .hasMessageContaining("expected E");
+    }
+
+    @Test
+    void aRecordNamesItsMessage() {
+        ByteBuffer record = ByteBuffer.wrap(hex("04 00 02 0a0161"));
+
+        assertThat(ORDER.messageName(record, record)).contains("shop.v1.Order.Ship");
     }
 
     @Test
