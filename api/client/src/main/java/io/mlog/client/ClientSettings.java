@@ -3,6 +3,7 @@ package io.mlog.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.mlog.model.ScramMechanism;
+import io.mlog.protocol.UnicodeText;
 import io.mlog.protocol.text.TrailingComment;
 import io.mlog.protocol.tls.WrongPasswordException;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ public final class ClientSettings {
      */
     public static ClientSettings read(Path file) {
         byte[] bytes = SmallFile.bytes(file);
-        String text = SmallFile.text(file, bytes);
+        String text = UnicodeText.decodeLeniently(bytes);
         if (text.lines().anyMatch(KafkaClientFile::isProperty)) {
             // ISO 8859-1 is the traditional encoding of Java's properties.
             boolean latin = text.contains("\uFFFD") && bytes[0] != (byte) 0xEF;
@@ -199,7 +200,7 @@ public final class ClientSettings {
      */
     public Optional<String> userWithoutPassword() {
         return find("login")
-                .filter(unused -> SECRETS.stream().noneMatch(values::containsKey))
+                .filter(_ -> SECRETS.stream().noneMatch(values::containsKey))
                 .map(SettingValue::text);
     }
 
@@ -544,7 +545,7 @@ public final class ClientSettings {
         }
         return switch (mechanism.text().toUpperCase(Locale.ROOT)) {
             case "SCRAM-SHA-256" -> Login.scram(user, password);
-            case "SCRAM-SHA-512" -> Login.scram(ScramMechanism.SHA_512, user, unused -> password);
+            case "SCRAM-SHA-512" -> Login.scram(ScramMechanism.SHA_512, user, _ -> password);
             case "PLAIN" -> Login.plain(user, password);
             default ->
                     throw mechanism.refused(

@@ -1,7 +1,6 @@
 package io.mlog.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.mlog.protocol.UnicodeText;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,15 +19,7 @@ final class SmallFile {
 
     /** Its text; an {@link IllegalArgumentException} says why there is none. */
     static String text(Path file) {
-        return text(file, bytes(file));
-    }
-
-    /** The same for a file that has been read, since a pipe can be read only once. */
-    static String text(Path file, byte[] bytes) {
-        if (isUtf16(bytes)) {
-            throw new IllegalArgumentException(file + " is encoded in UTF-16: save it as UTF-8");
-        }
-        return new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+        return UnicodeText.decodeLeniently(bytes(file));
     }
 
     static byte[] bytes(Path file) {
@@ -88,11 +79,5 @@ final class SmallFile {
         public String toString() {
             return "(secret)";
         }
-    }
-
-    private static boolean isUtf16(byte[] bytes) {
-        return bytes.length >= 2
-                && ((bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)
-                        || (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF));
     }
 }

@@ -145,12 +145,12 @@ final class ClientSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
-    void aFileInUtf16IsRejected(String charset) throws IOException {
-        Files.writeString(dir.resolve("secret"), "\uFEFFhunter2", Charset.forName(charset));
-        ClientSettings settings = ClientSettings.read(file("login=a;password-file=secret"));
+    void aFileInUtf16IsReadByItsMark(String charset) throws IOException {
+        Path secret =
+                Files.writeString(
+                        dir.resolve("secret"), "\uFEFFhünter2\r\n", Charset.forName(charset));
 
-        assertThatThrownBy(settings::builder)
-                .hasMessageEndingWith("secret is encoded in UTF-16: save it as UTF-8");
+        assertThat(SmallFile.secret(secret).text()).isEqualTo("hünter2");
     }
 
     @ParameterizedTest

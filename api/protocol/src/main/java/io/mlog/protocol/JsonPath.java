@@ -48,9 +48,9 @@ final class JsonPath {
     }
 
     /** Avoids an exception for each record of a topic that does not contain JSON. */
-    private static boolean beginsAsStructure(Bytes json) {
-        boolean hasByteOrderMark = json.length() > 3 && json.array()[json.offset()] == (byte) 0xef;
-        for (int i = hasByteOrderMark ? 3 : 0; i < json.length(); i++) {
+    private static boolean beginsAsStructure(Bytes text) {
+        Bytes json = UnicodeText.withoutMark(text);
+        for (int i = 0; i < json.length(); i++) {
             byte next = json.array()[json.offset() + i];
             if (!Character.isWhitespace(next)) {
                 return next == '{' || next == '[';

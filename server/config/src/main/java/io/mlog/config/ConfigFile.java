@@ -1,5 +1,6 @@
 package io.mlog.config;
 
+import io.mlog.protocol.UnicodeText;
 import io.mlog.protocol.text.TrailingComment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,12 +54,28 @@ public final class ConfigFile {
                         "the configuration file %s has %d bytes; the maximum is %d"
                                 .formatted(file, Files.size(file), LARGEST_BYTES));
             }
-            return parse(
-                    file.toString(), ConfigText.lines(file.toString(), Files.readAllBytes(file)));
+            return parse(file.toString(), lines(file));
         } catch (IOException e) {
             throw new ConfigRefusedException(
                     "the configuration file %s cannot be read: %s".formatted(file, e));
         }
+    }
+
+    /** Comments become empty lines, and so may be in any encoding. */
+    private static List<String> lines(Path file) throws IOException {
+        List<String> lines =
+                UnicodeText.decodeLeniently(Files.readAllBytes(file))
+                        .lines()
+                        .map(line -> line.stripLeading().startsWith("#") ? "" : line)
+                        .toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).indexOf(UnicodeText.INVALID) >= 0) {
+                throw new ConfigRefusedException(
+                        "line %d of %s is not in UTF-8: save the file as UTF-8"
+                                .formatted(i + 1, file));
+            }
+        }
+        return lines;
     }
 
     /**

@@ -1,10 +1,8 @@
 package io.mlog.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -22,10 +20,7 @@ public record SettingFile(String setting, Path path) {
      */
     public String read() {
         try {
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(bytes()))
-                    .toString()
-                    .replaceAll("\\A\\x{FEFF}|[\\r\\n]+\\z", "");
+            return UnicodeText.decode(bytes()).replaceFirst("[\\r\\n]+\\z", "");
         } catch (CharacterCodingException e) {
             throw refused("is not UTF-8 text: save it as UTF-8");
         }

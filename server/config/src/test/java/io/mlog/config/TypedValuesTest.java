@@ -207,9 +207,17 @@ final class TypedValuesTest {
                         "# für\ndata-dir=/srv/für\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> read(Map.of("MLOG_CONFIG", latin.toString())))
                 .hasMessage("line 2 of " + latin + " is not in UTF-8: save the file as UTF-8");
-        Path wide = Files.write(latin, "\uFEFFnode-id=a".getBytes(StandardCharsets.UTF_16LE));
-        assertThatThrownBy(() -> read(Map.of("MLOG_CONFIG", wide.toString())))
-                .hasMessage("the configuration file " + wide + " is in UTF-16: save it as UTF-8");
+    }
+
+    @Test
+    void aFileInUtf16IsReadByItsMark() throws IOException {
+        Path wide =
+                Files.writeString(
+                        folder.resolve("wide.conf"),
+                        "\uFEFFnode-id=a\r\n",
+                        StandardCharsets.UTF_16LE);
+
+        assertThat(read(Map.of("MLOG_CONFIG", wide.toString())).node().nodeId()).isEqualTo("a");
     }
 
     private static Path dataDir(List<String> words, Map<String, String> environment) {

@@ -1,5 +1,7 @@
 package io.mlog.rest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
@@ -9,9 +11,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.JsonErrors;
-import io.mlog.services.text.ByteOrderMark;
+import io.mlog.protocol.UnicodeText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.Optional;
 
 /** Reads the JSON in one request's body, without building trees. Invalid JSON throws a 400. */
@@ -36,7 +39,7 @@ final class JsonValues {
 
     /** Reads a text that must be exactly one JSON value. */
     <T> T read(Bytes text, Reading<T> reading) {
-        Bytes json = withoutBom(text);
+        Bytes json = UnicodeText.withoutMark(text);
         if (parsedBytes > BYTES_PER_FACTORY) {
             factory = factory.copy();
             parsedBytes = 0;
@@ -63,20 +66,12 @@ final class JsonValues {
 
     /** Rejects a body whose byte order mark declares another encoding. */
     static Bytes requireUtf8(Bytes body) {
-        ByteOrderMark mark = ByteOrderMark.ofText(body.asByteBuffer()).orElse(ByteOrderMark.UTF_8);
-        if (mark != ByteOrderMark.UTF_8) {
+        Charset charset = UnicodeText.declaredCharset(body).orElse(UTF_8);
+        if (!charset.equals(UTF_8)) {
             throw Problem.invalid(
-                    "the body is encoded in %s: convert it to UTF-8".formatted(mark.charset()));
+                    "the body is encoded in %s: convert it to UTF-8".formatted(charset));
         }
         return body;
-    }
-
-    static Bytes withoutBom(Bytes text) {
-        Bytes bom = Bytes.utf8("\uFEFF");
-        return text.length() >= bom.length()
-                        && Bytes.of(text.array(), text.offset(), bom.length()).equals(bom)
-                ? Bytes.of(text.array(), text.offset() + bom.length(), text.length() - bom.length())
-                : text;
     }
 
     void check(Bytes json) {

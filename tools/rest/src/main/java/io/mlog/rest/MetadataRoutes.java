@@ -8,6 +8,7 @@ import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.PartitionOffset;
+import io.mlog.protocol.UnicodeText;
 import io.mlog.services.http.Http;
 import io.mlog.services.http.Http.Response;
 import io.mlog.services.text.JsonText;
@@ -115,7 +116,7 @@ final class MetadataRoutes {
         }
         byte[] bytes = new byte[request.body().remaining()];
         request.body().duplicate().get(bytes);
-        String body = JsonValues.withoutBom(Bytes.of(bytes)).utf8().strip();
+        String body = UnicodeText.decodeLeniently(bytes).strip();
         String text =
                 body.startsWith("{")
                         ? new JsonValues().field(Bytes.utf8(body), "cursor").orElse("")

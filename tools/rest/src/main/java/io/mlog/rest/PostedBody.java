@@ -5,6 +5,7 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.RecordLine;
+import io.mlog.protocol.UnicodeText;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,7 @@ final class PostedBody implements BodyFormat {
     public List<PostedRecord> parse(Bytes body) {
         return input == Input.VALUE
                 ? List.of(record(0, 0, body))
-                : lines(JsonValues.withoutBom(JsonValues.requireUtf8(body)));
+                : lines(UnicodeText.withoutMark(JsonValues.requireUtf8(body)));
     }
 
     private List<PostedRecord> lines(Bytes text) {

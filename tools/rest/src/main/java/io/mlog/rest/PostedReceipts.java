@@ -3,6 +3,7 @@ package io.mlog.rest;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class PostedReceipts {
         query.all("receipt").forEach(each -> posted.add(each.utf8()));
         byte[] bytes = new byte[body.remaining()];
         body.duplicate().get(bytes);
-        String text = JsonValues.withoutBom(Bytes.of(bytes)).utf8().strip();
+        String text = UnicodeText.decodeLeniently(bytes).strip();
         if (text.startsWith("{") || text.startsWith("[")) {
             new JsonValues().read(Bytes.of(bytes), posted::addJson);
         } else {

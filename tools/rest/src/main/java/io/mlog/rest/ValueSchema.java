@@ -7,6 +7,7 @@ import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
+import io.mlog.protocol.UnicodeText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -60,7 +61,7 @@ record ValueSchema(OptionalInt id, Optional<String> message) {
                     some.stream()
                             .map(each -> each.record().value())
                             .filter(Objects::nonNull)
-                            .map(JsonValues::withoutBom)
+                            .map(UnicodeText::withoutMark)
                             .toList();
             EncodeValues.Response response =
                     schemas.encodeSome(

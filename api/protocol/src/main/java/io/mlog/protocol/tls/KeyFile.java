@@ -1,11 +1,9 @@
 package io.mlog.protocol.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.mlog.protocol.UnicodeText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -107,9 +105,9 @@ public final class KeyFile {
     private List<Function<X509Certificate, byte[]>> keys() {
         List<Function<X509Certificate, byte[]>> keys = new ArrayList<>();
         if (isKeyStore()) {
-            storedKeys().forEach(key -> keys.add(unused -> key));
+            storedKeys().forEach(key -> keys.add(_ -> key));
         } else if (isDer()) {
-            keys.add(unused -> content);
+            keys.add(_ -> content);
         } else {
             for (MatchResult block : blocks("PRIVATE KEY")) {
                 keys.add(PrivateKeys.ofPem(block.group(1), block.group(2), password));
@@ -164,11 +162,8 @@ public final class KeyFile {
         return content.length > 2 && content[0] == Der.SEQUENCE && !text().contains("-----BEGIN");
     }
 
-    /** Windows tools write UTF-16 with a byte order mark. */
     private String text() {
-        boolean wide =
-                content.length >= 2 && (content[0] & 0xFE) == 0xFE && (content[1] & 0xFE) == 0xFE;
-        return new String(content, wide ? StandardCharsets.UTF_16 : ISO_8859_1);
+        return UnicodeText.decodeLeniently(content);
     }
 
     private List<MatchResult> blocks(String labelEnd) {

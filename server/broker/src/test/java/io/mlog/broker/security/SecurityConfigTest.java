@@ -91,9 +91,9 @@ final class SecurityConfigTest {
                         new SettingFile(
                                         "tls-ca",
                                         Files.writeString(
-                                                folder.resolve("wide"),
-                                                certificate,
-                                                StandardCharsets.UTF_16))
+                                                folder.resolve("latin"),
+                                                certificate + "ü",
+                                                StandardCharsets.ISO_8859_1))
                                 ::read)
                 .hasMessageContaining("UTF-8");
     }

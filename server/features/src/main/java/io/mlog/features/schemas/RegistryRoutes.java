@@ -2,6 +2,7 @@ package io.mlog.features.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.protocol.UnicodeText;
 import io.mlog.services.http.Http.Request;
 import io.mlog.services.http.Http.Response;
 import io.mlog.services.http.HttpRoutes;
@@ -110,7 +111,7 @@ public final class RegistryRoutes implements HttpRoutes.Api {
                         new RegistryApi.Request(
                                 request.method(),
                                 request.uri().encoded(),
-                                body.startsWith("\uFEFF") ? body.substring(1) : body,
+                                UnicodeText.withoutMark(body),
                                 request.client().caller(),
                                 request.client().host()))
                 .thenApply(response ->

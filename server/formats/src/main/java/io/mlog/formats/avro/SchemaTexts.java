@@ -13,6 +13,7 @@ import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.JsonTrees;
 import io.mlog.formats.Limits;
 import io.mlog.protocol.JsonErrors;
+import io.mlog.protocol.UnicodeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +53,7 @@ final class SchemaTexts {
 
     static JsonNode tree(String text) {
         try {
-            return READER.readTree(text.startsWith("\uFEFF") ? text.substring(1) : text);
+            return READER.readTree(UnicodeText.withoutMark(text));
         } catch (JsonProcessingException e) {
             throw new InvalidSchemaException(
                     "the schema is not valid JSON: "

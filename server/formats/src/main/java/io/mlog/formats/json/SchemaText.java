@@ -12,6 +12,7 @@ import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.JsonTrees;
 import io.mlog.formats.Limits;
 import io.mlog.protocol.JsonErrors;
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +31,7 @@ final class SchemaText {
                     what + " is larger than " + Limits.SCHEMA_BYTES + " bytes");
         }
         try {
-            JsonNode json =
-                    JsonTrees.MAPPER.readTree(text.startsWith("\uFEFF") ? text.substring(1) : text);
+            JsonNode json = JsonTrees.MAPPER.readTree(UnicodeText.withoutMark(text));
             if (json.isMissingNode()) {
                 throw new InvalidSchemaException(what + " is empty");
             }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.Limits;
+import io.mlog.protocol.UnicodeText;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -64,7 +65,7 @@ final class SourceScanner {
                 throw error("the comment is not closed");
             }
             blankUntil(end + 2);
-        } else if (c == '\f' || c == 0x0b || (c == 0xfeff && at == 0)) {
+        } else if (c == '\f' || c == 0x0b || (c == UnicodeText.MARK && at == 0)) {
             blankUntil(at + 1);
         } else if (c == '"' || c == '\'') {
             string(c);

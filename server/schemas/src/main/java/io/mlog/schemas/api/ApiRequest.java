@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mlog.formats.JsonTrees;
 import io.mlog.protocol.JsonErrors;
+import io.mlog.protocol.UnicodeText;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.Subject;
@@ -148,7 +149,7 @@ final class ApiRequest {
 
     ObjectNode body() {
         try {
-            if (JsonTrees.MAPPER.readTree(body.startsWith("\uFEFF") ? body.substring(1) : body)
+            if (JsonTrees.MAPPER.readTree(UnicodeText.withoutMark(body))
                     instanceof ObjectNode object) {
                 return object;
             }

@@ -9,6 +9,7 @@ import io.mlog.formats.ParsedSchema;
 import io.mlog.formats.avro.AvroSchema;
 import io.mlog.formats.json.JsonSchema;
 import io.mlog.formats.protobuf.ProtobufSchema;
+import io.mlog.protocol.UnicodeText;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.WorkMemory;
@@ -184,10 +185,7 @@ public final class ParsedSchemas {
         requireSize("the schema with its references", bytes, Limits.BYTES_WITH_REFERENCES);
         try (WorkMemory work = new WorkMemory(memory, MEMORY_WAIT_MS)) {
             work.take(WORK_PER_BYTE * bytes);
-            String text =
-                    content.text().startsWith("\uFEFF")
-                            ? content.text().substring(1)
-                            : content.text();
+            String text = UnicodeText.withoutMark(content.text());
             return switch (content.type()) {
                 case SchemaText.AVRO -> AvroSchema.parse(text, imports);
                 case SchemaText.PROTOBUF -> ProtobufSchema.parse(text, imports);

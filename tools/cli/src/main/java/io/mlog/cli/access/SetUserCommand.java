@@ -1,7 +1,5 @@
 package io.mlog.cli.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
@@ -11,6 +9,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.RoleMember;
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -115,11 +114,11 @@ final class SetUserCommand implements Callable<Integer> {
         int mostBytes = 4096;
         try (InputStream in = name.equals("-") ? System.in : Files.newInputStream(Path.of(name))) {
             byte[] bytes = in.readNBytes(mostBytes + 1);
-            String text = new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+            String text = UnicodeText.decodeLeniently(bytes);
             String line = text.lines().findFirst().orElse("");
             if (bytes.length > mostBytes
                     || line.isEmpty()
-                    || line.contains("\uFFFD")
+                    || line.indexOf(UnicodeText.INVALID) >= 0
                     || line.contains("\0")) {
                 throw refused(
                         "'%s' contains no valid password: expected one line of UTF-8 text, 1 to %d bytes long"

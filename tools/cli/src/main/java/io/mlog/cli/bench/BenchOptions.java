@@ -2,10 +2,10 @@ package io.mlog.cli.bench;
 
 import io.mlog.cli.terminal.ByteCount;
 import io.mlog.cli.terminal.TimeSpan;
+import io.mlog.protocol.UnicodeText;
 import io.mlog.services.text.Unit;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -187,10 +187,9 @@ final class BenchOptions {
     Map<String, String> userProperties(Optional<Path> propertiesFile) throws IOException {
         Map<String, String> all = new HashMap<>();
         if (propertiesFile.isPresent()) {
-            String text =
-                    new String(Files.readAllBytes(propertiesFile.get()), StandardCharsets.UTF_8);
+            String text = UnicodeText.decodeLeniently(Files.readAllBytes(propertiesFile.get()));
             Properties read = new Properties();
-            read.load(new StringReader(text.replaceFirst("^\\x{FEFF}", "")));
+            read.load(new StringReader(text));
             read.stringPropertyNames()
                     .forEach(name -> all.put(name, read.getProperty(name).strip()));
         }

@@ -3,6 +3,8 @@ package io.mlog.cli.image;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.mlog.config.SettingFile;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -52,7 +54,9 @@ final class ServerProperties {
 
     /** Kafka reads the file as Latin-1. A byte order mark is skipped. */
     private static Properties read(SettingFile file) {
-        String text = new String(file.bytes(), ISO_8859_1).replaceFirst("^\\xEF\\xBB\\xBF", "");
+        String text =
+                new String(
+                        UnicodeText.withoutMark(Bytes.of(file.bytes())).toByteArray(), ISO_8859_1);
         if (text.indexOf(0) >= 0) {
             throw file.refused("is in UTF-16: save it as UTF-8");
         }

@@ -58,22 +58,10 @@ final class EncodedLines {
         return Optional.of(encoded(batch, Optional.empty()));
     }
 
-    private Optional<RecordLine> read(Bytes line) {
-        Bytes text = lines.lines() == 1 ? inUtf8(line) : line;
+    private Optional<RecordLine> read(Bytes text) {
         return RecordOptions.isBlank(text) && !options.isTombstone(text)
                 ? Optional.empty()
                 : options.read(text);
-    }
-
-    /** The first line without a byte order mark. */
-    private static Bytes inUtf8(Bytes line) {
-        if (at(line, 0) == 0 || at(line, 1) == 0 || at(line, 0) >= 0xFE) {
-            throw new IllegalArgumentException(
-                    "the input is binary or encoded in UTF-16: convert it to JSON in UTF-8");
-        }
-        return at(line, 0) == 0xEF && at(line, 1) == 0xBB && at(line, 2) == 0xBF
-                ? Bytes.of(line.array(), line.offset() + 3, line.length() - 3)
-                : line;
     }
 
     private Batch encoded(List<Line> batch, Optional<Rejection> following) {
@@ -108,10 +96,5 @@ final class EncodedLines {
                         + (continues
                                 ? " (put each document on one line, for example with jq -c)"
                                 : ""));
-    }
-
-    /** The unsigned byte; -1 after the end. */
-    private static int at(Bytes line, int index) {
-        return index < line.length() ? line.array()[line.offset() + index] & 0xFF : -1;
     }
 }

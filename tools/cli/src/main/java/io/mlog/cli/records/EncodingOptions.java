@@ -1,11 +1,9 @@
 package io.mlog.cli.records;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.services.text.ByteOrderMark;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.UnicodeText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,16 +12,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
 
 /** The options that say how the input's bytes become lines. */
 final class EncodingOptions {
     private static final int LONGEST_LINE_BYTES = 64 << 20;
-
-    /** Four ASCII characters in UTF-16, in either byte order. */
-    private static final Pattern UNMARKED_UTF_16 =
-            Pattern.compile("(\\x00[\\s -~]){4}|([\\s -~]\\x00){4}");
+    private static final int START_BYTES = 8 << 10;
 
     @Option(
             names = "--crlf",
@@ -57,12 +52,17 @@ final class EncodingOptions {
         Optional<Charset> charset = Optional.empty();
         InputStream bytes = in;
         if (is("auto")) {
-            ByteBuffer start = ByteBuffer.allocate(ByteOrderMark.MAX_EXAMINED_BYTES).limit(0);
+            ByteBuffer start = ByteBuffer.allocate(START_BYTES);
             boolean ended = readStart(in, start);
-            InputStream first = new ByteArrayInputStream(start.array(), 0, start.limit());
+            InputStream first = new ByteArrayInputStream(start.array(), 0, start.position());
             // A terminal reports the end of its input only once.
             bytes = ended ? first : new SequenceInputStream(first, in);
-            charset = detect(start, notices);
+            charset = UnicodeText.declaredCharset(Bytes.of(start.array(), 0, start.position()));
+            if (charset.isPresent() && !charset.get().equals(UTF_8)) {
+                notices.accept(
+                        "converting the input from %s to UTF-8; use --encoding binary to send the bytes unchanged"
+                                .formatted(charset.get()));
+            }
         } else if (!is("binary")) {
             charset = Optional.of(Charset.forName(encoding));
         }
@@ -75,42 +75,27 @@ final class EncodingOptions {
                 crlf || json || !charset.get().equals(UTF_8));
     }
 
-    /** Returns whether the input has ended. */
+    /**
+     * Reads enough for a byte order mark, except that a shorter first line does not wait for the
+     * second. Returns whether the input has ended.
+     */
     private static boolean readStart(InputStream in, ByteBuffer start) throws IOException {
-        while (ByteOrderMark.needsMore(start)) {
+        do {
             int count =
                     in.read(
                             start.array(),
-                            start.arrayOffset() + start.limit(),
-                            start.capacity() - start.limit());
+                            start.arrayOffset() + start.position(),
+                            start.remaining());
             if (count < 0) {
                 return true;
             }
-            start.limit(start.limit() + count);
-        }
+            start.position(start.position() + count);
+        } while (start.position() < UnicodeText.MAX_MARK_BYTES && !hasLineEnd(start));
         return false;
     }
 
-    private static Optional<Charset> detect(ByteBuffer start, Consumer<String> notices) {
-        Optional<Charset> charset = ByteOrderMark.ofText(start).map(ByteOrderMark::charset);
-        if (charset.isEmpty()) {
-            suspected(start)
-                    .ifPresent(name ->
-                            notices.accept(
-                                    "the input may be text in %s, but is not converted: use --encoding %s or --encoding binary"
-                                            .formatted(name, name)));
-        } else if (!charset.get().equals(UTF_8)) {
-            notices.accept(
-                    "converting the input from %s to UTF-8; use --encoding binary to send the bytes unchanged"
-                            .formatted(charset.get()));
-        }
-        return charset;
-    }
-
-    private static Optional<Charset> suspected(ByteBuffer start) {
-        return UNMARKED_UTF_16.matcher(ISO_8859_1.decode(start.duplicate())).lookingAt()
-                ? Optional.of(start.get(0) == 0 ? UTF_16BE : UTF_16LE)
-                : ByteOrderMark.at(start).map(ByteOrderMark::charset);
+    private static boolean hasLineEnd(ByteBuffer start) {
+        return IntStream.range(0, start.position()).anyMatch(i -> start.get(i) == '\n');
     }
 
     private boolean is(String word) {

@@ -2,6 +2,7 @@ package io.mlog.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.protocol.UnicodeText;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +74,7 @@ final class TextInput extends InputStream {
         int kept = 0;
         for (int i = 0; i < text.limit(); i++) {
             char next = text.get(i);
-            if (!atLineStart || next != '\uFEFF') {
+            if (!atLineStart || next != UnicodeText.MARK) {
                 text.put(kept++, next);
             }
             atLineStart = next == '\n';

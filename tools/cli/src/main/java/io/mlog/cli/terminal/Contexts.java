@@ -1,6 +1,7 @@
 package io.mlog.cli.terminal;
 
 import io.mlog.client.ClientSettings;
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -241,7 +242,7 @@ public final class Contexts {
     }
 
     private static String text(Path file) throws IOException {
-        return Files.readString(file).replace("\uFEFF", "");
+        return UnicodeText.decode(Files.readAllBytes(file));
     }
 
     /** Replaces a file atomically. As a temporary file, it has the mode 0600. */

@@ -67,17 +67,16 @@ class EncodedLinesTest {
     }
 
     @Test
-    void utf16IsNamed() throws IOException {
-        for (String text : List.of("\uFEFF{}\n", "{}\n")) {
-            EncodedLines lines = lines(new ByteArrayInputStream(text.getBytes(UTF_16LE)));
-            assertThat(lines.next().orElseThrow().rejection().orElseThrow().reason())
-                    .contains("UTF-16");
-        }
+    void markedUtf16IsConverted() throws IOException {
+        EncodedLines lines = lines(new ByteArrayInputStream("\uFEFF{}\r\n".getBytes(UTF_16LE)));
+
+        assertThat(records(lines.next().orElseThrow())).containsExactly(NewRecord.of("{}"));
     }
 
-    private EncodedLines lines(InputStream in, String... arguments) {
+    private EncodedLines lines(InputStream in, String... arguments) throws IOException {
         RecordOptions options = CommandLine.populateCommand(new RecordOptions(), arguments);
-        return new EncodedLines(new LineReader(in, 1000, true), options, this::encode);
+        return new EncodedLines(
+                new EncodingOptions().open(in, true, _ -> {}), options, this::encode);
     }
 
     /** Accepts every value but an opening brace, and changes nothing. */

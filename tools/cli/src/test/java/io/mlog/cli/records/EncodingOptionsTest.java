@@ -43,18 +43,7 @@ final class EncodingOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ff",
-                "efbb",
-                "0000000001020d",
-                "fffe00",
-                "fffe0100",
-                "fffe8081",
-                "feffd8000041",
-                "efbbbfff",
-                "61e9"
-            })
+    @ValueSource(strings = {"ff", "efbb", "0000000001020d", "fe00", "61e9"})
     void binaryInputIsUnchangedEvenIfItStartsLikeAMark(String hex) throws IOException {
         byte[] line = HexFormat.of().parseHex(hex);
 
@@ -64,11 +53,36 @@ final class EncodingOptionsTest {
     }
 
     @Test
-    void utf16WithoutAMarkIsUnchangedButReported() throws IOException {
+    void utf16WithoutAMarkIsUnchanged() throws IOException {
         byte[] bytes = "key:1".getBytes(UTF_16LE);
 
         assertThat(lines(new ByteArrayInputStream(bytes))).containsExactly(Bytes.of(bytes));
-        assertThat(notices).singleElement().asString().contains("--encoding UTF-16LE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fffe00", "feffd8000041", "efbbbfff"})
+    void invalidTextAfterAMarkIsRejectedWithTheOptionThatSendsIt(String hex) throws IOException {
+        byte[] line = HexFormat.of().parseHex(hex);
+
+        assertThatThrownBy(() -> lines(byteByByte(line))).hasMessageContaining("or to binary");
+        assertThat(lines(byteByByte(line), "--encoding=binary")).containsExactly(Bytes.of(line));
+    }
+
+    @Test
+    void theEndOfAShortInputIsReadOnlyOnce() throws IOException {
+        InputStream terminal =
+                new ByteArrayInputStream(new byte[] {'a'}) {
+                    private boolean ended;
+
+                    @Override
+                    public synchronized int read(byte[] into, int offset, int length) {
+                        assertThat(ended).as("a terminal would block").isFalse();
+                        ended = available() == 0;
+                        return super.read(into, offset, length);
+                    }
+                };
+
+        assertThat(lines(terminal)).containsExactly(Bytes.utf8("a"));
     }
 
     @Test

@@ -19,9 +19,9 @@ class SchemaTextTest {
     private static final String TEXT = "{\n  \"doc\": \"größer\"\n}\n";
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
     void theTextIsTheSameHoweverAnEditorSavedIt(String charset) throws IOException {
-        for (String mark : List.of("", "\uFEFF")) {
+        for (String mark : charset.equals("UTF-8") ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
             for (String ending : List.of("\n", "\r\n", "\r")) {
                 String saved = mark + TEXT.replace("\n", ending);
                 assertThat(read(saved.getBytes(Charset.forName(charset)))).isEqualTo(TEXT);
@@ -33,8 +33,10 @@ class SchemaTextTest {
     void bytesThatAreNotASchemaAreRejectedWithTheCause() {
         assertThatThrownBy(() -> read(TEXT.getBytes(ISO_8859_1)))
                 .hasMessage("line 2 of a.avsc is not valid UTF-8: save the schema as UTF-8");
-        assertThatThrownBy(() -> read(TEXT.getBytes(Charset.forName("UTF-32LE"))))
-                .hasMessageContaining("UTF-32");
+        assertThatThrownBy(() -> read(TEXT.getBytes(Charset.forName("UTF-16LE"))))
+                .hasMessageContaining("save the schema as UTF-8");
+        assertThatThrownBy(() -> read("{}".getBytes(Charset.forName("UTF-16LE"))))
+                .hasMessageContaining("UTF-16");
         assertThatThrownBy(() -> read("\uFEFF\r\n".getBytes(UTF_8))).hasMessage("a.avsc is empty");
         assertThatThrownBy(() -> read(new byte[5 << 20])).hasMessageContaining("too large");
     }
