@@ -1,16 +1,11 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.model.Acl;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Adds ACLs. */
 @Command(
@@ -27,21 +22,16 @@ import picocli.CommandLine.Spec;
             "  mlog acl add --user alice --operation read,write --topic team-a. --prefix",
             "  mlog acl add --principal Group:/eng/billing --consumer --topic orders --group billing"
         })
-final class AddAclCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class AddAclCommand extends AdminCommand {
     @Mixin private RuleOptions rules = new RuleOptions();
 
     @Override
-    public Integer call() {
+    protected int run() {
         List<Acl> acls = rules.acls(spec);
         acls.forEach(this::refusePattern);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            boolean inUse = admin.alterAcls(acls, List.of()).inUse();
-            AclForms.tell("added", acls, spec, output);
-            AclForms.warnUnless(inUse, spec);
-        }
+        boolean inUse = admin().alterAcls(acls, List.of()).inUse();
+        AclForms.tell("added", acls, spec, output);
+        AclForms.warnUnless(inUse, spec);
         return 0;
     }
 

@@ -1,18 +1,12 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.model.RoleMember;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Adds members to a role. */
 @Command(
@@ -24,11 +18,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog role add billing --member User:ann --member Group:/eng/billing"})
-final class AddRoleCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class AddRoleCommand extends AdminCommand {
     @Parameters(paramLabel = "ROLE", description = "Name of the role.")
     private String role = "";
 
@@ -40,13 +30,11 @@ final class AddRoleCommand implements Callable<Integer> {
     private List<String> members = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    protected int run() {
         List<RoleMember> added = RoleCommand.members(spec, role, members);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            boolean inUse = admin.alterRoles(added, List.of()).inUse();
-            RoleCommand.print("added", added, spec, output);
-            AclForms.warnUnless(inUse, spec);
-        }
+        boolean inUse = admin().alterRoles(added, List.of()).inUse();
+        RoleCommand.print("added", added, spec, output);
+        AclForms.warnUnless(inUse, spec);
         return 0;
     }
 }

@@ -1,9 +1,7 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
@@ -11,13 +9,10 @@ import io.mlog.protocol.ExplainAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Shows how a broker decides one operation. */
 @Command(
@@ -33,11 +28,7 @@ import picocli.CommandLine.Spec;
             "  mlog acl check --user shop --operation write --topic orders",
             "  mlog acl check --user ann --member-of /eng/billing --operation read --topic orders"
         })
-final class CheckAclCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class CheckAclCommand extends AdminCommand {
     // These are lists so that several names are rejected, and not checked as one name.
     @Option(names = "--topic", paramLabel = "NAME", split = ",", description = "Name of the topic.")
     private List<String> topics = new ArrayList<>();
@@ -74,7 +65,7 @@ final class CheckAclCommand implements Callable<Integer> {
     private Optional<String> host = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         ResourceOptions resources = ResourceOptions.of(topics, groups, transactionalIds, cluster);
         List<ResourceType> types = resources.types();
         if (types.size() != 1 || resources.names(types.getFirst()).size() != 1) {
@@ -100,25 +91,23 @@ final class CheckAclCommand implements Callable<Integer> {
                         operation,
                         types.getFirst(),
                         resources.names(types.getFirst()).getFirst());
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            ExplainAccess.Response decision = admin.explainAccess(request);
-            output.tell(
-                    Printable.of(
-                            decision.sentence()
-                                    + decision.acl().map(acl -> " The ACL: " + acl).orElse("")),
-                    "allowed",
-                    decision.allowed(),
-                    "cause",
-                    decision.cause(),
-                    "acl",
-                    decision.acl(),
-                    "trial",
-                    decision.trial(),
-                    "groups",
-                    decision.groups(),
-                    "roles",
-                    decision.roles());
-            return decision.allowed() ? 0 : 1;
-        }
+        ExplainAccess.Response decision = admin().explainAccess(request);
+        output.tell(
+                Printable.of(
+                        decision.sentence()
+                                + decision.acl().map(acl -> " The ACL: " + acl).orElse("")),
+                "allowed",
+                decision.allowed(),
+                "cause",
+                decision.cause(),
+                "acl",
+                decision.acl(),
+                "trial",
+                decision.trial(),
+                "groups",
+                decision.groups(),
+                "roles",
+                decision.roles());
+        return decision.allowed() ? 0 : 1;
     }
 }

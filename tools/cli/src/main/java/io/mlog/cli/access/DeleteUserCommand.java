@@ -1,19 +1,12 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Deletes a user. */
 @Command(
@@ -25,13 +18,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog user delete alice"})
-final class DeleteUserCommand implements Callable<Integer> {
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
-
+final class DeleteUserCommand extends ConfirmedCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "USER",
@@ -46,15 +33,12 @@ final class DeleteUserCommand implements Callable<Integer> {
     private Optional<String> option = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         String user = Names.required(spec, "user", argument, option);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (!confirmation.askIfInteractive(
-                    connect, admin, "This deletes user %s.".formatted(user))) {
-                return 1;
-            }
-            admin.deleteUser(user);
+        if (!confirmIfInteractive("This deletes user %s.".formatted(user))) {
+            return 1;
         }
+        admin().deleteUser(user);
         output.tell("deleted user " + Printable.of(user), "user", user, "deleted", true);
         return 0;
     }

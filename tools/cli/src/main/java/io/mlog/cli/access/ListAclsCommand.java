@@ -1,7 +1,6 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.client.AdminClient;
 import io.mlog.core.access.AclRules;
 import io.mlog.core.access.UserGroups;
@@ -12,11 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Lists ACLs. */
 @Command(
@@ -28,33 +24,28 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog acl list", "  mlog acl list --user alice --topic orders"})
-final class ListAclsCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class ListAclsCommand extends AdminCommand {
     @Mixin private ResourceOptions resources = new ResourceOptions();
 
     @Mixin private PrincipalOptions principal = new PrincipalOptions();
 
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<String> whose = principal.find(spec).map(Principals::normalized);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Optional<Set<String>> applying = whose.map(name -> withRoles(name, admin));
-            ListAcls.Response all = admin.listAcls();
-            AclForms.listing(
-                            all.acls().stream()
-                                    .filter(acl ->
-                                            applying.map(names ->
-                                                            names.contains(
-                                                                    Principals.normalized(
-                                                                            acl.principal())))
-                                                    .orElse(true))
-                                    .filter(resources::areUnder)
-                                    .toList())
-                    .print(spec, output, "no ACLs");
-            AclForms.warnUnless(all.inUse(), spec);
-        }
+        Optional<Set<String>> applying = whose.map(name -> withRoles(name, admin()));
+        ListAcls.Response all = admin().listAcls();
+        AclForms.listing(
+                        all.acls().stream()
+                                .filter(acl ->
+                                        applying.map(names ->
+                                                        names.contains(
+                                                                Principals.normalized(
+                                                                        acl.principal())))
+                                                .orElse(true))
+                                .filter(resources::areUnder)
+                                .toList())
+                .print(spec, output, "no ACLs");
+        AclForms.warnUnless(all.inUse(), spec);
         return 0;
     }
 

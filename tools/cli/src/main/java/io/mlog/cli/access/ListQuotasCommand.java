@@ -1,17 +1,11 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.services.text.Unit;
 import java.math.BigDecimal;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Lists quotas. */
 @Command(
@@ -20,28 +14,22 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog quota list"})
-final class ListQuotasCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class ListQuotasCommand extends AdminCommand {
     @Override
-    public Integer call() {
+    protected int run() {
         Listing listing = new Listing("user", "clientId", "quota", "value");
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            for (ListQuotas.Quota quota : admin.listQuotas()) {
-                new TreeMap<>(quota.limits())
-                        .forEach((key, value) ->
-                                listing.row(
-                                        quota.entity().user(),
-                                        quota.entity().clientId(),
-                                        key.kafkaName(),
-                                        output.isJson()
-                                                ? plain(value)
-                                                : Unit.exact(
-                                                        key.kafkaName(),
-                                                        plain(value).toPlainString())));
-            }
+        for (ListQuotas.Quota quota : admin().listQuotas()) {
+            new TreeMap<>(quota.limits())
+                    .forEach((key, value) ->
+                            listing.row(
+                                    quota.entity().user(),
+                                    quota.entity().clientId(),
+                                    key.kafkaName(),
+                                    output.isJson()
+                                            ? plain(value)
+                                            : Unit.exact(
+                                                    key.kafkaName(),
+                                                    plain(value).toPlainString())));
         }
         listing.print(spec, output, "no quotas");
         return 0;

@@ -1,19 +1,13 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Removes ACLs. */
 @Command(
@@ -25,37 +19,28 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog acl remove --user shop --producer --topic orders"})
-final class RemoveAclCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
+final class RemoveAclCommand extends ConfirmedCommand {
     @Mixin private RuleOptions rules = new RuleOptions();
 
     @Override
-    public Integer call() {
+    protected int run() {
         List<Acl> named = rules.acls(spec);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<Acl> wanted = named.stream().map(Acl::normalized).toList();
-            List<Acl> present =
-                    admin.listAcls().acls().stream()
-                            .filter(acl -> wanted.contains(acl.normalized()))
-                            .toList();
-            if (present.isEmpty()) {
-                throw new MlogException(
-                        ErrorCode.RESOURCE_NOT_FOUND,
-                        "the ACL '%s' does not exist, so nothing was removed: run 'mlog acl list' to see the ACLs"
-                                .formatted(named.getFirst()));
-            }
-            if (!confirmation.askIfInteractive(
-                    connect,
-                    admin,
-                    "This removes %s.".formatted(Plural.of(present.size(), "ACL")))) {
-                return 1;
-            }
-            admin.alterAcls(List.of(), present);
-            AclForms.tell("removed", present, spec, output);
+        List<Acl> wanted = named.stream().map(Acl::normalized).toList();
+        List<Acl> present =
+                admin().listAcls().acls().stream()
+                        .filter(acl -> wanted.contains(acl.normalized()))
+                        .toList();
+        if (present.isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "the ACL '%s' does not exist, so nothing was removed: run 'mlog acl list' to see the ACLs"
+                            .formatted(named.getFirst()));
         }
+        if (!confirmIfInteractive("This removes %s.".formatted(Plural.of(present.size(), "ACL")))) {
+            return 1;
+        }
+        admin().alterAcls(List.of(), present);
+        AclForms.tell("removed", present, spec, output);
         return 0;
     }
 }

@@ -1,8 +1,6 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.QuotaEntity;
@@ -10,12 +8,9 @@ import io.mlog.model.QuotaKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Removes quotas. */
 @Command(
@@ -30,10 +25,7 @@ import picocli.CommandLine.Spec;
             "  mlog quota remove --user shop",
             "  mlog quota remove --user shop --quota producer_byte_rate"
         })
-final class RemoveQuotaCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class RemoveQuotaCommand extends AdminCommand {
     @Mixin private EntityOptions who = new EntityOptions();
 
     @Option(
@@ -46,24 +38,22 @@ final class RemoveQuotaCommand implements Callable<Integer> {
     private List<QuotaKey> only = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    protected int run() {
         QuotaEntity entity = who.entity(spec);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<QuotaKey> present =
-                    admin.listQuotas().stream()
-                            .filter(quota -> quota.entity().equals(entity))
-                            .flatMap(quota -> quota.limits().keySet().stream())
-                            .filter(key -> only.isEmpty() || only.contains(key))
-                            .sorted()
-                            .toList();
-            if (present.isEmpty()) {
-                throw new MlogException(
-                        ErrorCode.RESOURCE_NOT_FOUND,
-                        entity + " has no such quota: run 'mlog quota list' to see the quotas");
-            }
-            admin.alterQuota(entity, Map.of(), present);
-            present.forEach(key -> EntityOptions.tell("removed", key, entity, output));
+        List<QuotaKey> present =
+                admin().listQuotas().stream()
+                        .filter(quota -> quota.entity().equals(entity))
+                        .flatMap(quota -> quota.limits().keySet().stream())
+                        .filter(key -> only.isEmpty() || only.contains(key))
+                        .sorted()
+                        .toList();
+        if (present.isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    entity + " has no such quota: run 'mlog quota list' to see the quotas");
         }
+        admin().alterQuota(entity, Map.of(), present);
+        present.forEach(key -> EntityOptions.tell("removed", key, entity, output));
         return 0;
     }
 }

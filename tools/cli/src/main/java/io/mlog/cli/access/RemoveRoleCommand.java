@@ -1,23 +1,16 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.RoleMember;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Removes members from a role. */
 @Command(
@@ -32,12 +25,7 @@ import picocli.CommandLine.Spec;
             "  mlog role remove billing --member User:ann",
             "  mlog role remove billing --all"
         })
-final class RemoveRoleCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
-
+final class RemoveRoleCommand extends ConfirmedCommand {
     @Parameters(paramLabel = "ROLE", description = "Name of the role.")
     private String role = "";
 
@@ -51,35 +39,31 @@ final class RemoveRoleCommand implements Callable<Integer> {
     private boolean all;
 
     @Override
-    public Integer call() {
+    protected int run() {
         if (all != members.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "use either --member or --all");
         }
         List<RoleMember> named = RoleCommand.members(spec, role, members);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<RoleMember> present =
-                    admin.listRoles().stream()
-                            .filter(each -> each.role().equals(RoleCommand.nameOf(role)))
-                            .toList();
-            if (present.isEmpty()) {
-                throw notFound("role '" + RoleCommand.nameOf(role) + "'");
-            }
-            for (RoleMember member : named) {
-                if (!present.contains(member)) {
-                    throw notFound(member.toString());
-                }
-            }
-            List<RoleMember> removed = all ? present : named;
-            if (!confirmation.askIfInteractive(
-                    connect,
-                    admin,
-                    "This removes %s. The role's ACLs, including its denials, no longer apply to them."
-                            .formatted(Plural.of(removed.size(), "member")))) {
-                return 1;
-            }
-            admin.alterRoles(List.of(), removed);
-            RoleCommand.print("removed", removed, spec, output);
+        List<RoleMember> present =
+                admin().listRoles().stream()
+                        .filter(each -> each.role().equals(RoleCommand.nameOf(role)))
+                        .toList();
+        if (present.isEmpty()) {
+            throw notFound("role '" + RoleCommand.nameOf(role) + "'");
         }
+        for (RoleMember member : named) {
+            if (!present.contains(member)) {
+                throw notFound(member.toString());
+            }
+        }
+        List<RoleMember> removed = all ? present : named;
+        if (!confirmIfInteractive(
+                "This removes %s. The role's ACLs, including its denials, no longer apply to them."
+                        .formatted(Plural.of(removed.size(), "member")))) {
+            return 1;
+        }
+        admin().alterRoles(List.of(), removed);
+        RoleCommand.print("removed", removed, spec, output);
         return 0;
     }
 

@@ -1,22 +1,17 @@
 package io.mlog.cli.access;
 
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.ByteCount;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Sets quotas. */
 @Command(
@@ -31,10 +26,7 @@ import picocli.CommandLine.Spec;
             "  mlog quota set --user shop --producer-byte-rate 1MB",
             "  mlog quota set --default-user --request-percentage 50"
         })
-final class SetQuotaCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class SetQuotaCommand extends AdminCommand {
     @Mixin private EntityOptions who = new EntityOptions();
 
     @Option(
@@ -58,7 +50,7 @@ final class SetQuotaCommand implements Callable<Integer> {
     private Optional<Double> time = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         QuotaEntity entity = who.entity(spec);
         Map<QuotaKey, Double> limits = new EnumMap<>(QuotaKey.class);
         in.ifPresent(rate -> limits.put(QuotaKey.PRODUCER_BYTE_RATE, rate.doubleValue()));
@@ -69,9 +61,7 @@ final class SetQuotaCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "nothing to set: use --producer-byte-rate, --consumer-byte-rate or --request-percentage");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            admin.alterQuota(entity, limits, List.of());
-        }
+        admin().alterQuota(entity, limits, List.of());
         limits.keySet().forEach(key -> EntityOptions.tell("set", key, entity, output));
         return 0;
     }

@@ -1,21 +1,16 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.TimeSpan;
-import io.mlog.client.AdminClient;
 import io.mlog.model.Elapsed;
 import io.mlog.model.Plural;
 import io.mlog.protocol.BackUpCluster;
 import io.mlog.protocol.DescribeBackup;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Brings the backup in the remote store up to date. */
 @Command(
@@ -29,12 +24,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog cluster backup", "  mlog cluster backup --timeout 60 --output json"})
-final class BackupCommand implements Callable<Integer> {
+final class BackupCommand extends AdminCommand {
     private static final long POLL_MS = 200;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Option(
             names = "--timeout",
@@ -50,31 +41,33 @@ final class BackupCommand implements Callable<Integer> {
                     "From now on, back up every topic that does not opt out. Only a cluster that used its store before metadata version 13 needs this.")
     private boolean allTopics;
 
+    BackupCommand() {
+        super(new BrokerOptions());
+    }
+
     @Override
-    public Integer call() throws InterruptedException {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
-            BackUpCluster.Response progress = admin.backUp(new BackUpCluster.Request(0, allTopics));
-            tell(progress);
-            while (!progress.done()) {
-                if (System.nanoTime() - deadline > 0) {
-                    PrintWriter err = spec.commandLine().getErr();
-                    err.println(
-                            "mlog: the backup is incomplete after "
-                                    + timeoutSeconds
-                                    + " s: run 'mlog why cluster', and check for open transactions");
-                    err.flush();
-                    return 1;
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL_MS);
-                BackUpCluster.Response next = admin.backUp(progress.run());
-                if (!next.equals(progress)) {
-                    tell(next);
-                }
-                progress = next;
+    protected int run() throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        BackUpCluster.Response progress = admin().backUp(new BackUpCluster.Request(0, allTopics));
+        tell(progress);
+        while (!progress.done()) {
+            if (System.nanoTime() - deadline > 0) {
+                PrintWriter err = spec.commandLine().getErr();
+                err.println(
+                        "mlog: the backup is incomplete after "
+                                + timeoutSeconds
+                                + " s: run 'mlog why cluster', and check for open transactions");
+                err.flush();
+                return 1;
             }
-            return 0;
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+            BackUpCluster.Response next = admin().backUp(progress.run());
+            if (!next.equals(progress)) {
+                tell(next);
+            }
+            progress = next;
         }
+        return 0;
     }
 
     /** The line of {@code mlog cluster} for a cluster that has a remote store. */

@@ -1,20 +1,14 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.TimeSpan;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.services.text.JsonText;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Shows the balancer's plan, starts it, and follows its progress. */
 @Command(
@@ -27,12 +21,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog cluster balance", "  mlog cluster balance --apply --wait 600"})
-final class BalanceCommand implements Callable<Integer> {
+final class BalanceCommand extends AdminCommand {
     private static final long LOOK_MS = 1000;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Option(
             names = "--apply",
@@ -49,24 +39,21 @@ final class BalanceCommand implements Callable<Integer> {
     private Optional<Integer> waitSeconds = Optional.empty();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run() throws InterruptedException {
         if (waitSeconds.orElse(0) < 0) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--wait is %d, but must be 0 or more seconds".formatted(waitSeconds.get()));
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (apply) {
-                admin.startBalance();
-            }
-            DescribeBalance.Response plan = admin.describeBalance();
-            print(plan, BalanceText.whole(plan));
-            return waitSeconds.isPresent() ? await(admin, plan, waitSeconds.get()) : 0;
+        if (apply) {
+            admin().startBalance();
         }
+        DescribeBalance.Response plan = admin().describeBalance();
+        print(plan, BalanceText.whole(plan));
+        return waitSeconds.isPresent() ? await(plan, waitSeconds.get()) : 0;
     }
 
-    private int await(AdminClient admin, DescribeBalance.Response first, int seconds)
-            throws InterruptedException {
+    private int await(DescribeBalance.Response first, int seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         DescribeBalance.Response plan = first;
         while (continues(plan)) {
@@ -77,7 +64,7 @@ final class BalanceCommand implements Callable<Integer> {
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MS);
             String before = BalanceText.progress(plan);
-            plan = admin.describeBalance();
+            plan = admin().describeBalance();
             if (!continues(plan)) {
                 print(plan, System.lineSeparator() + BalanceText.whole(plan));
             } else if (!BalanceText.progress(plan).equals(before)) {

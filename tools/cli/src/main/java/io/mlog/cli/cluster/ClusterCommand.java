@@ -1,21 +1,15 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.server.LocalDirectoryCommand;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.CommandTree;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeCluster;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows the nodes of the cluster. */
 @Command(
@@ -28,16 +22,7 @@ import picocli.CommandLine.Spec;
             "  mlog cluster -b 127.0.0.1:9094,127.0.0.1:9097",
             "  mlog cluster --output json"
         })
-public final class ClusterCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description = "Output format (default: plain). json prints one object.")
-    private Output output = Output.PLAIN;
-
+public final class ClusterCommand extends AdminCommand {
     /** This command and those below it. */
     public static CommandTree tree() {
         return CommandTree.of(
@@ -54,15 +39,11 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        DescribeCluster.Response cluster;
-        Optional<DescribeBackup.Response> backup;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            cluster = admin.describeClusterByAll();
-            backup = backupOf(admin);
-        }
+    protected int run() {
+        DescribeCluster.Response cluster = admin().describeClusterByAll();
+        Optional<DescribeBackup.Response> backup = backupOf(admin());
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case PLAIN ->
                     out.print(
                             ClusterText.describe(cluster)

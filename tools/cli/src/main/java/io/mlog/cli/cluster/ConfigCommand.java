@@ -1,12 +1,9 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.apply.LossCheck;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.text.Unit;
@@ -15,13 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows or changes the settings of running nodes and the configs of groups. */
 @Command(
@@ -42,12 +35,7 @@ import picocli.CommandLine.Spec;
             "  mlog config --set log-level= --node node-2",
             "  mlog config --group billing --set consumer.session.timeout.ms=45s"
         })
-public final class ConfigCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
-
+public final class ConfigCommand extends ConfirmedCommand {
     @ArgGroup private Whose whose = new Whose();
 
     @Option(
@@ -72,21 +60,21 @@ public final class ConfigCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (changes.isEmpty()) {
-                show(described(admin));
-                return 0;
-            }
-            return change(admin);
+    protected int run() {
+        if (changes.isEmpty()) {
+            show(described());
+            return 0;
         }
+        return change();
     }
 
-    private DescribeConfigs.Response described(AdminClient admin) {
+    private DescribeConfigs.Response described() {
         return whose.group
-                .map(admin::describeGroupConfigs)
+                .map(admin()::describeGroupConfigs)
                 .orElseGet(() ->
-                        whose.node.map(admin::describeSettings).orElseGet(admin::describeSettings));
+                        whose.node
+                                .map(admin()::describeSettings)
+                                .orElseGet(admin()::describeSettings));
     }
 
     private void show(DescribeConfigs.Response told) {
@@ -128,18 +116,17 @@ public final class ConfigCommand implements Callable<Integer> {
         };
     }
 
-    private int change(AdminClient admin) {
+    private int change() {
         Map<String, Optional<String>> wanted = new LinkedHashMap<>();
         Unit.plain(changes)
                 .forEach((name, value) ->
                         wanted.put(name, Optional.of(value).filter(text -> !text.isEmpty())));
         if (whose.group.isEmpty()
-                && !confirmation.warnAndAsk(
-                        connect, admin, new LossCheck(admin).of(whose.node, wanted))) {
+                && !warnAndConfirm(new LossCheck(admin()).of(whose.node, wanted))) {
             return 1;
         }
         AlterConfigs.Response changed =
-                admin.alterConfigs(new AlterConfigs.Request(whose.node, whose.group, wanted));
+                admin().alterConfigs(new AlterConfigs.Request(whose.node, whose.group, wanted));
         String owner =
                 whose.group
                         .map(group -> "group " + group)

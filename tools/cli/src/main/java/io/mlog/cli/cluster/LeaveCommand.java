@@ -1,9 +1,8 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
@@ -18,16 +17,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Removes a node from the cluster for good. */
 @Command(
@@ -45,14 +40,9 @@ import picocli.CommandLine.Spec;
             "  mlog cluster leave node-4",
             "  mlog cluster leave node-3 --fewer-replicas -b 127.0.0.1:9094"
         })
-final class LeaveCommand implements Callable<Integer> {
+final class LeaveCommand extends ConfirmedCommand {
     private static final long ASK_AGAIN_MS = 500;
     private static final int POLLS_PER_DIAGNOSIS = 20;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(
             arity = "0..1",
@@ -87,8 +77,12 @@ final class LeaveCommand implements Callable<Integer> {
             description = "How long to wait for the broker to leave (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
+    LeaveCommand() {
+        super(new BrokerOptions());
+    }
+
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run() throws InterruptedException {
         String node =
                 Names.optional(spec, "node", argument, option)
                         .orElseThrow(() ->
@@ -99,63 +93,58 @@ final class LeaveCommand implements Callable<Integer> {
         String told = "";
         int unchanged = 0;
         Set<String> blockers = new HashSet<>();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (cancel) {
-                boolean cancelled = admin.cancelLeave(node);
+        if (cancel) {
+            boolean cancelled = admin().cancelLeave(node);
+            output.tell(
+                    node
+                            + (cancelled
+                                    ? " stays in the cluster"
+                                    : " is not being decommissioned; nothing was changed"),
+                    "node",
+                    node,
+                    "cancelled",
+                    cancelled);
+            return 0;
+        }
+        boolean known =
+                admin().describeCluster().nodes().stream().anyMatch(each -> each.id().equals(node));
+        if (known) {
+            warnOfKeptData(node);
+        }
+        if (known && !confirmIfInteractive("This permanently decommissions %s.".formatted(node))) {
+            return 1;
+        }
+        while (true) {
+            LeaveCluster.Response progress = admin().leave(node, fewerReplicas);
+            String now = Printable.of(text(progress, known));
+            if (!now.equals(told)) {
+                told = now;
+                unchanged = 0;
                 output.tell(
-                        node
-                                + (cancelled
-                                        ? " stays in the cluster"
-                                        : " is not being decommissioned; nothing was changed"),
+                        now,
                         "node",
-                        node,
-                        "cancelled",
-                        cancelled);
+                        progress.node(),
+                        "phase",
+                        progress.phase().name().toLowerCase(Locale.ROOT),
+                        "partitions",
+                        progress.partitions());
+            }
+            if (progress.phase() == LeaveCluster.Phase.LEFT) {
                 return 0;
             }
-            boolean known =
-                    admin.describeCluster().nodes().stream()
-                            .anyMatch(each -> each.id().equals(node));
-            if (known) {
-                warnOfKeptData(admin, node);
+            if (++unchanged % POLLS_PER_DIAGNOSIS == 0) {
+                blockers(admin())
+                        .filter(blockers::add)
+                        .forEach(line -> say(spec.commandLine().getErr(), Printable.of(line)));
             }
-            if (known
-                    && !confirmation.askIfInteractive(
-                            connect, admin, "This permanently decommissions %s.".formatted(node))) {
+            if (System.nanoTime() - deadline > 0) {
+                say(
+                        spec.commandLine().getErr(),
+                        "%s has not left the cluster after %d s: run this command again to continue, or 'mlog cluster balance' to see the progress"
+                                .formatted(Printable.of(node), timeoutSeconds));
                 return 1;
             }
-            while (true) {
-                LeaveCluster.Response progress = admin.leave(node, fewerReplicas);
-                String now = Printable.of(text(progress, known));
-                if (!now.equals(told)) {
-                    told = now;
-                    unchanged = 0;
-                    output.tell(
-                            now,
-                            "node",
-                            progress.node(),
-                            "phase",
-                            progress.phase().name().toLowerCase(Locale.ROOT),
-                            "partitions",
-                            progress.partitions());
-                }
-                if (progress.phase() == LeaveCluster.Phase.LEFT) {
-                    return 0;
-                }
-                if (++unchanged % POLLS_PER_DIAGNOSIS == 0) {
-                    blockers(admin)
-                            .filter(blockers::add)
-                            .forEach(line -> say(spec.commandLine().getErr(), Printable.of(line)));
-                }
-                if (System.nanoTime() - deadline > 0) {
-                    say(
-                            spec.commandLine().getErr(),
-                            "%s has not left the cluster after %d s: run this command again to continue, or 'mlog cluster balance' to see the progress"
-                                    .formatted(Printable.of(node), timeoutSeconds));
-                    return 1;
-                }
-                TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
-            }
+            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
         }
     }
 
@@ -176,11 +165,11 @@ final class LeaveCommand implements Callable<Integer> {
     }
 
     /** The warning is advice, so a cluster that cannot list its kept data is no obstacle. */
-    private void warnOfKeptData(AdminClient admin, String node) {
+    private void warnOfKeptData(String node) {
         List<String> topics;
         try {
             topics =
-                    admin.deletedTopics().list(Optional.empty()).entries().stream()
+                    admin().deletedTopics().list(Optional.empty()).entries().stream()
                             .map(ListDeletedTopics.Entry::topic)
                             .distinct()
                             .toList();

@@ -1,13 +1,9 @@
 package io.mlog.cli.group;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,24 +19,20 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog group delete billing", "  mlog group delete billing --if-exists"})
-final class DeleteGroupCommand implements Callable<Integer> {
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
+final class DeleteGroupCommand extends ConfirmedCommand {
     @Mixin private GroupOption group = new GroupOption();
 
     @Option(names = "--if-exists", description = "Succeed if the group does not exist.")
     private boolean ifExists;
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = group.name();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (!confirmation.askIfInteractive(
-                    connect, admin, "This deletes group %s and its offsets.".formatted(name))) {
+        try {
+            if (!confirmIfInteractive("This deletes group %s and its offsets.".formatted(name))) {
                 return 1;
             }
-            admin.deleteGroup(name);
+            admin().deleteGroup(name);
             output.tell("deleted " + Printable.of(name), "group", name, "deleted", true);
         } catch (MlogException e) {
             if (!ifExists || e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {

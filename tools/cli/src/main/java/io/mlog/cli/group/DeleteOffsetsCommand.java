@@ -1,14 +1,10 @@
 package io.mlog.cli.group;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.PartitionOffset;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,11 +20,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog group delete-offsets billing --topic orders")
-final class DeleteOffsetsCommand implements Callable<Integer> {
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class DeleteOffsetsCommand extends ConfirmedCommand {
     @Mixin private GroupOption group = new GroupOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topic",
@@ -38,29 +31,25 @@ final class DeleteOffsetsCommand implements Callable<Integer> {
     private String topic = "";
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = group.name();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (!confirmation.askIfInteractive(
-                    connect,
-                    admin,
-                    "This deletes the offsets of group %s in %s.".formatted(name, topic))) {
-                return 1;
-            }
-            List<PartitionOffset> deleted = admin.deleteOffsets(name, topic);
-            Table table = new Table("TOPIC", "PARTITION", "DELETED OFFSET");
-            deleted.forEach(each -> table.row(topic, each.partition(), each.offset()));
-            output.tell(
-                    deleted.isEmpty()
-                            ? "group %s has no offsets in %s".formatted(Printable.of(name), topic)
-                            : table.text(),
-                    "group",
-                    name,
-                    "topic",
-                    topic,
-                    "deleted",
-                    deleted);
+        if (!confirmIfInteractive(
+                "This deletes the offsets of group %s in %s.".formatted(name, topic))) {
+            return 1;
         }
+        List<PartitionOffset> deleted = admin().deleteOffsets(name, topic);
+        Table table = new Table("TOPIC", "PARTITION", "DELETED OFFSET");
+        deleted.forEach(each -> table.row(topic, each.partition(), each.offset()));
+        output.tell(
+                deleted.isEmpty()
+                        ? "group %s has no offsets in %s".formatted(Printable.of(name), topic)
+                        : table.text(),
+                "group",
+                name,
+                "topic",
+                topic,
+                "deleted",
+                deleted);
         return 0;
     }
 }

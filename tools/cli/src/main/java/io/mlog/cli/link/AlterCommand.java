@@ -1,10 +1,7 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.protocol.AlterLink;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -22,14 +19,12 @@ import picocli.CommandLine.Mixin;
             "  mlog link alter old --source-config new.properties",
             "  mlog link alter old --exclude 'tmp-.*'"
         })
-final class AlterCommand implements Callable<Integer> {
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class AlterCommand extends AdminCommand {
     @Mixin private ChangeOptions link = new ChangeOptions();
     @Mixin private SourceOptions source = new SourceOptions();
 
     @Override
-    public Integer call() {
+    protected int run() {
         AlterLink.Request request =
                 new AlterLink.Request(
                         link.name,
@@ -49,8 +44,6 @@ final class AlterCommand implements Callable<Integer> {
             throw source.wrong(
                     "nothing to change: add --from, --source-config, --topics, --exclude or --limit");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.show(output, admin.links().alter(request), "changed");
-        }
+        return link.show(output, admin().links().alter(request), "changed");
     }
 }

@@ -1,9 +1,6 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.model.ErrorCode;
@@ -15,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,16 +30,12 @@ import picocli.CommandLine.Mixin;
             "  mlog link create old --from kafka-1:9092 --topics 'orders.*'",
             "  mlog link create old --source-config client.properties"
         })
-final class CreateCommand implements Callable<Integer> {
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class CreateCommand extends ConfirmedCommand {
     @Mixin private ChangeOptions link = new ChangeOptions();
     @Mixin private SourceOptions source = new SourceOptions();
 
-    @Mixin private Confirmation confirmation = new Confirmation();
-
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<ClientSettings> settings = source.settings();
         Map<String, String> properties = SourceOptions.properties(settings, connect.connection());
         List<String> from = source.from.isEmpty() ? addressesIn(settings) : source.from;
@@ -59,38 +51,35 @@ final class CreateCommand implements Callable<Integer> {
                                 limit,
                                 confirmed,
                                 dryRun);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            CreateLink.Response report = admin.links().create(request.apply(true, false));
-            print(report);
-            if (!report.problems().isEmpty()) {
-                throw new MlogException(
-                        ErrorCode.POLICY_VIOLATION,
-                        "nothing was changed, because the report has "
-                                + Plural.of(report.problems().size(), "problem"));
-            }
-            if (link.dryRun) {
-                output.tell(
-                        "nothing prevents the link; nothing was changed",
-                        "link",
-                        link.name,
-                        "created",
-                        false);
-                return 0;
-            }
-            if (report.unenforcedAcls() && !confirmation.ask(connect, admin)) {
-                return 1;
-            }
-            admin.links().create(request.apply(false, report.unenforcedAcls()));
+        CreateLink.Response report = admin().links().create(request.apply(true, false));
+        print(report);
+        if (!report.problems().isEmpty()) {
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "nothing was changed, because the report has "
+                            + Plural.of(report.problems().size(), "problem"));
+        }
+        if (link.dryRun) {
             output.tell(
-                    "link %1$s %2$s: follow its progress with 'mlog link describe %1$s'"
-                            .formatted(
-                                    link.name, report.existed() ? "already exists" : "is created"),
+                    "nothing prevents the link; nothing was changed",
                     "link",
                     link.name,
                     "created",
-                    !report.existed());
+                    false);
             return 0;
         }
+        if (report.unenforcedAcls() && !confirm()) {
+            return 1;
+        }
+        admin().links().create(request.apply(false, report.unenforcedAcls()));
+        output.tell(
+                "link %1$s %2$s: follow its progress with 'mlog link describe %1$s'"
+                        .formatted(link.name, report.existed() ? "already exists" : "is created"),
+                "link",
+                link.name,
+                "created",
+                !report.existed());
+        return 0;
     }
 
     private List<String> addressesIn(Optional<ClientSettings> settings) {

@@ -1,11 +1,7 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.protocol.DeleteLink;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,12 +16,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link delete old", "  mlog link delete trial --delete-topics"})
-final class DeleteCommand implements Callable<Integer> {
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class DeleteCommand extends ConfirmedCommand {
     @Mixin private ChangeOptions link = new ChangeOptions();
-
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--delete-topics",
@@ -33,18 +25,14 @@ final class DeleteCommand implements Callable<Integer> {
     private boolean deleteTopics;
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.confirmAndRun(
-                    output,
-                    () -> confirmation.ask(connect, admin),
-                    dryRun ->
-                            admin.links()
-                                    .delete(
-                                            new DeleteLink.Request(
-                                                    link.name, deleteTopics, dryRun)),
-                    "link %s does not exist".formatted(link.name),
-                    "link %s is deleted".formatted(link.name));
-        }
+    protected int run() {
+        return link.confirmAndRun(
+                output,
+                this::confirm,
+                dryRun ->
+                        admin().links()
+                                .delete(new DeleteLink.Request(link.name, deleteTopics, dryRun)),
+                "link %s does not exist".formatted(link.name),
+                "link %s is deleted".formatted(link.name));
     }
 }

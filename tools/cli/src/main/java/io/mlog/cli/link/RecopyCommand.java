@@ -1,13 +1,9 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.protocol.RecopyLink;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,12 +18,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link recopy old --dry-run", "  mlog link recopy old --topics orders"})
-final class RecopyCommand implements Callable<Integer> {
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class RecopyCommand extends ConfirmedCommand {
     @Mixin private ChangeOptions link = new ChangeOptions();
-
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topics",
@@ -36,20 +28,16 @@ final class RecopyCommand implements Callable<Integer> {
     private List<String> topics = new ArrayList<>();
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.confirmAndRun(
-                    output,
-                    () -> confirmation.ask(connect, admin),
-                    dryRun ->
-                            admin.links()
-                                    .recopy(
-                                            new RecopyLink.Request(
-                                                    link.name,
-                                                    SourceOptions.patterns(topics),
-                                                    dryRun)),
-                    "no selected partition of link %s is stopped".formatted(link.name),
-                    "the partitions are being copied again");
-        }
+    protected int run() {
+        return link.confirmAndRun(
+                output,
+                this::confirm,
+                dryRun ->
+                        admin().links()
+                                .recopy(
+                                        new RecopyLink.Request(
+                                                link.name, SourceOptions.patterns(topics), dryRun)),
+                "no selected partition of link %s is stopped".formatted(link.name),
+                "the partitions are being copied again");
     }
 }

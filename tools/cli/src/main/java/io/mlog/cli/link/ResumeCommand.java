@@ -1,10 +1,7 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.protocol.AlterLink;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,18 +15,14 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link resume old"})
-final class ResumeCommand implements Callable<Integer> {
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class ResumeCommand extends AdminCommand {
     @Mixin private ChangeOptions link = new ChangeOptions();
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return link.show(
-                    output,
-                    admin.links().alter(AlterLink.Request.pausing(link.name, false, link.dryRun)),
-                    "resumed");
-        }
+    protected int run() {
+        return link.show(
+                output,
+                admin().links().alter(AlterLink.Request.pausing(link.name, false, link.dryRun)),
+                "resumed");
     }
 }

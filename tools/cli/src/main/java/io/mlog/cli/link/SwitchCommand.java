@@ -1,8 +1,7 @@
 package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
@@ -25,21 +24,13 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The steps that cutover, failover and rollback share: plan, confirm, start and follow. */
-abstract class SwitchCommand implements Callable<Integer> {
+abstract class SwitchCommand extends ConfirmedCommand {
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    @Spec CommandSpec spec = CommandSpec.create();
-    @Mixin BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "LINK", description = "Name of the link.")
     private String name = "";
@@ -57,8 +48,6 @@ abstract class SwitchCommand implements Callable<Integer> {
             converter = TimeSpan.class,
             description = "How long each step may wait without progress (default: 60s).")
     private Duration timeout = Duration.ofMinutes(1);
-
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(names = "--dry-run", description = "Show the plan, but change nothing.")
     private boolean dryRun;
@@ -84,34 +73,36 @@ abstract class SwitchCommand implements Callable<Integer> {
                 OptionalLong.of(timeout.toMillis()));
     }
 
-    @Override
-    public final Integer call() throws IOException {
-        Request request = request();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+    SwitchCommand() {
+        super(new BrokerOptions());
+    }
 
-            if (request.action() == Action.ABORT) {
-                output.tell(
-                        request.kind() == Kind.CUTOVER
-                                ? "The abort removes the source's fence from the topics that are not promoted."
-                                : "The abort makes the topics of the unfinished rollback writable in this cluster again, "
-                                        + (request.noFence()
-                                                ? "although the source may accept writes too."
-                                                : "and fences them on the source."),
-                        "abort",
-                        request.kind().toString());
-                return dryRun ? 0 : execute(admin, request, Phase.ABORTED);
-            }
-            Response plan = links(admin).planSwitch(request);
-            print(plan);
-            if (!plan.blockers().isEmpty()) {
-                plan.blockers().forEach(this::say);
-                say("the %s cannot start; nothing was changed".formatted(request.kind()));
-                return 1;
-            }
-            return dryRun || plan.topics().isEmpty()
-                    ? 0
-                    : execute(admin, request.with(Action.START, plan.topics()), Phase.DONE);
+    @Override
+    protected final int run() throws IOException {
+        Request request = request();
+
+        if (request.action() == Action.ABORT) {
+            output.tell(
+                    request.kind() == Kind.CUTOVER
+                            ? "The abort removes the source's fence from the topics that are not promoted."
+                            : "The abort makes the topics of the unfinished rollback writable in this cluster again, "
+                                    + (request.noFence()
+                                            ? "although the source may accept writes too."
+                                            : "and fences them on the source."),
+                    "abort",
+                    request.kind().toString());
+            return dryRun ? 0 : execute(request, Phase.ABORTED);
         }
+        Response plan = links(admin()).planSwitch(request);
+        print(plan);
+        if (!plan.blockers().isEmpty()) {
+            plan.blockers().forEach(this::say);
+            say("the %s cannot start; nothing was changed".formatted(request.kind()));
+            return 1;
+        }
+        return dryRun || plan.topics().isEmpty()
+                ? 0
+                : execute(request.with(Action.START, plan.topics()), Phase.DONE);
     }
 
     private void print(Response plan) {
@@ -139,14 +130,14 @@ abstract class SwitchCommand implements Callable<Integer> {
                 plan.blockers());
     }
 
-    private int execute(AdminClient admin, Request request, Phase expected) {
-        if (!confirmation.ask(connect, admin)) {
+    private int execute(Request request, Phase expected) {
+        if (!confirm()) {
             return 1;
         }
         printedAtNanos = System.nanoTime();
         Response result;
         try {
-            result = links(admin).runSwitch(request, this::follow);
+            result = links(admin()).runSwitch(request, this::follow);
         } catch (MlogException failure) {
             if (failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
                 say(

@@ -1,18 +1,13 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.protocol.UnfenceTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,58 +21,48 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link unfence --dry-run", "  mlog link unfence orders"})
-final class UnfenceCommand implements Callable<Integer> {
-
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class UnfenceCommand extends ConfirmedCommand {
     @Parameters(
             paramLabel = "TOPIC",
             description = "Names of the topics (default: all fenced topics).")
     private List<String> topics = new ArrayList<>();
 
-    @Mixin private Confirmation confirmation = new Confirmation();
-
     @Option(names = "--dry-run", description = "List the fenced topics, but change nothing.")
     private boolean dryRun;
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            // A misspelled name must not be reported as a topic without a fence.
-            topics.forEach(admin::describeTopic);
-            Map<String, String> fences =
-                    new TreeMap<>(
-                            admin.links()
-                                    .unfence(
-                                            new UnfenceTopics.Request(
-                                                    topics, Optional.empty(), true))
-                                    .fences());
-            if (fences.isEmpty()) {
-                output.tell("no selected topic is fenced", "unfenced", List.of());
-                return 0;
-            }
-            fences.forEach((topic, cluster) ->
-                    output.tell(
-                            "%s is fenced for cluster %s; records that were written there are not returned"
-                                    .formatted(topic, cluster),
-                            "topic",
-                            topic,
-                            "cluster",
-                            cluster));
-            if (dryRun) {
-                return 0;
-            }
-            if (!confirmation.ask(connect, admin)) {
-                return 1;
-            }
-            List<String> names = List.copyOf(fences.keySet());
-            admin.links().unfence(new UnfenceTopics.Request(names, Optional.empty(), false));
-            output.tell(
-                    "this cluster accepts writes to %s again".formatted(String.join(", ", names)),
-                    "unfenced",
-                    names);
+    protected int run() {
+        // A misspelled name must not be reported as a topic without a fence.
+        topics.forEach(admin()::describeTopic);
+        Map<String, String> fences =
+                new TreeMap<>(
+                        admin().links()
+                                .unfence(new UnfenceTopics.Request(topics, Optional.empty(), true))
+                                .fences());
+        if (fences.isEmpty()) {
+            output.tell("no selected topic is fenced", "unfenced", List.of());
             return 0;
         }
+        fences.forEach((topic, cluster) ->
+                output.tell(
+                        "%s is fenced for cluster %s; records that were written there are not returned"
+                                .formatted(topic, cluster),
+                        "topic",
+                        topic,
+                        "cluster",
+                        cluster));
+        if (dryRun) {
+            return 0;
+        }
+        if (!confirm()) {
+            return 1;
+        }
+        List<String> names = List.copyOf(fences.keySet());
+        admin().links().unfence(new UnfenceTopics.Request(names, Optional.empty(), false));
+        output.tell(
+                "this cluster accepts writes to %s again".formatted(String.join(", ", names)),
+                "unfenced",
+                names);
+        return 0;
     }
 }

@@ -1,21 +1,15 @@
 package io.mlog.cli.link;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.VerifyLink;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Compares a link with its source. */
 @Command(
@@ -28,12 +22,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog link verify old", "  mlog link verify old --topics 'orders.*'"})
-final class VerifyLinkCommand implements Callable<Integer> {
+final class VerifyLinkCommand extends AdminCommand {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Parameters(paramLabel = "LINK", description = "Name of the link.")
     private String name = "";
@@ -50,51 +40,49 @@ final class VerifyLinkCommand implements Callable<Integer> {
     private int printedNotes;
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            VerifyLink.Response total =
-                    admin.links().verify(name, SourceOptions.patterns(topics), this::print);
-            int differences = total.differences().size();
-            String compacted =
-                    total.compacted() == 0
-                            ? ""
-                            : "Only one cluster has %s of compacted topics%s.\n"
-                                    .formatted(
-                                            Plural.of(total.compacted(), "record"),
-                                            differences + total.undecided() == 0
-                                                    ? ", which compaction explains"
-                                                    : "");
-            String undecided =
-                    total.undecided() == 0
-                            ? ""
-                            : ", but %s could not be checked"
-                                    .formatted(Plural.of(total.undecided(), "record"));
-            output.tell(
-                    "%s%s, and the offsets of %s: %s%s."
-                            .formatted(
-                                    compacted,
-                                    compared(total),
-                                    Plural.of(total.groups(), "group"),
-                                    differences == 0
-                                            ? "no differences"
-                                            : Plural.of(differences, "difference"),
-                                    undecided),
-                    "link",
-                    name,
-                    "partitions",
-                    total.partitions(),
-                    "records",
-                    total.records(),
-                    "compacted",
-                    total.compacted(),
-                    "undecided",
-                    total.undecided(),
-                    "groups",
-                    total.groups(),
-                    "differences",
-                    differences);
-            return differences + total.undecided() == 0 ? 0 : 1;
-        }
+    protected int run() {
+        VerifyLink.Response total =
+                admin().links().verify(name, SourceOptions.patterns(topics), this::print);
+        int differences = total.differences().size();
+        String compacted =
+                total.compacted() == 0
+                        ? ""
+                        : "Only one cluster has %s of compacted topics%s.\n"
+                                .formatted(
+                                        Plural.of(total.compacted(), "record"),
+                                        differences + total.undecided() == 0
+                                                ? ", which compaction explains"
+                                                : "");
+        String undecided =
+                total.undecided() == 0
+                        ? ""
+                        : ", but %s could not be checked"
+                                .formatted(Plural.of(total.undecided(), "record"));
+        output.tell(
+                "%s%s, and the offsets of %s: %s%s."
+                        .formatted(
+                                compacted,
+                                compared(total),
+                                Plural.of(total.groups(), "group"),
+                                differences == 0
+                                        ? "no differences"
+                                        : Plural.of(differences, "difference"),
+                                undecided),
+                "link",
+                name,
+                "partitions",
+                total.partitions(),
+                "records",
+                total.records(),
+                "compacted",
+                total.compacted(),
+                "undecided",
+                total.undecided(),
+                "groups",
+                total.groups(),
+                "differences",
+                differences);
+        return differences + total.undecided() == 0 ? 0 : 1;
     }
 
     private void print(VerifyLink.Response soFar) {

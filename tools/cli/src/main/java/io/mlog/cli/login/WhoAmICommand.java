@@ -1,15 +1,12 @@
 package io.mlog.cli.login;
 
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.DescribeCaller;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Shows who the command is to the brokers. */
 @Command(
@@ -18,15 +15,10 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog whoami"})
-public final class WhoAmICommand implements Callable<Integer> {
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+public final class WhoAmICommand extends AdminCommand {
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            print("", admin.describeCaller(), output);
-        }
+    protected int run() {
+        print("", admin().describeCaller(), output);
         return 0;
     }
 

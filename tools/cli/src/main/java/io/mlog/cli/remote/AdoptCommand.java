@@ -1,13 +1,8 @@
 package io.mlog.cli.remote;
 
-import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lets a cluster continue on a remote store that it cannot confirm. */
@@ -23,34 +18,26 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog remote adopt --dry-run", "  mlog remote adopt"})
-final class AdoptCommand implements Callable<Integer> {
-
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
-    @Mixin private Confirmation confirmation = new Confirmation();
-
+final class AdoptCommand extends ConfirmedCommand {
     @Option(names = "--dry-run", description = "Show what would be given up, but change nothing.")
     private boolean dryRun;
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<String> losses = admin.adoptStore(true);
-            output.tell(
-                    losses.isEmpty()
-                            ? "the check found nothing that the adoption gives up"
-                            : String.join("\n", losses),
-                    "losses",
-                    losses);
-            if (dryRun) {
-                return 0;
-            }
-            if (!confirmation.ask(connect, admin)) {
-                return 1;
-            }
-            admin.adoptStore(false);
+    protected int run() {
+        List<String> losses = admin().adoptStore(true);
+        output.tell(
+                losses.isEmpty()
+                        ? "the check found nothing that the adoption gives up"
+                        : String.join("\n", losses),
+                "losses",
+                losses);
+        if (dryRun) {
+            return 0;
         }
+        if (!confirm()) {
+            return 1;
+        }
+        admin().adoptStore(false);
         output.tell("the cluster has adopted the controller's remote store", "adopted", true);
         return 0;
     }

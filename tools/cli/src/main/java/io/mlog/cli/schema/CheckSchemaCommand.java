@@ -1,9 +1,7 @@
 package io.mlog.cli.schema;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
@@ -12,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,10 +28,8 @@ import picocli.CommandLine.Option;
             "  mlog schema check orders-value order.avsc",
             "  mlog schema check orders-value order.avsc --version 1 --output json"
         })
-final class CheckSchemaCommand implements Callable<Integer> {
+final class CheckSchemaCommand extends AdminCommand {
     @Mixin HelpOption help = new HelpOption();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
     @Mixin private SchemaOptions proposed = new SchemaOptions();
 
     @Option(
@@ -47,10 +42,10 @@ final class CheckSchemaCommand implements Callable<Integer> {
     private Optional<NumberOrLatest> version = Optional.empty();
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         Schema schema = proposed.read();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return check(new Registry(admin.schemas()), proposed.subject(), schema) ? 0 : 1;
+        try {
+            return check(new Registry(admin().schemas()), proposed.subject(), schema) ? 0 : 1;
         } catch (MlogException e) {
             throw proposed.explained(e, schema);
         }

@@ -1,20 +1,14 @@
 package io.mlog.cli.schema;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.console.registry.Registry;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows or changes a compatibility level. */
 @Command(
@@ -31,11 +25,7 @@ import picocli.CommandLine.Spec;
             "  # Set the global level:",
             "  mlog schema compatibility --set forward"
         })
-final class CompatibilityCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class CompatibilityCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "SUBJECT",
@@ -69,34 +59,32 @@ final class CompatibilityCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    protected int run() {
         if (set.isPresent() && reset) {
             throw new ParameterException(
                     spec.commandLine(), "--set and --reset cannot be combined");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Registry registry = new Registry(admin.schemas());
-            set.ifPresent(level -> registry.setLevel(subject, level.name()));
-            if (reset) {
-                registry.resetLevel(subject);
-            }
-            Registry.Level level = registry.level(subject);
-            String source =
-                    switch (level.source()) {
-                        case "subject" -> "set for " + Printable.of(subject.orElseThrow());
-                        case "context" -> "set for the context";
-                        default -> "the global level";
-                    };
-            output.tell(
-                    level.name() + " (" + source + ")",
-                    "subject",
-                    subject,
-                    "compatibility",
-                    level.name(),
-                    "source",
-                    level.source());
-            subject.ifPresent(name -> warnIfUnknown(registry, name));
+        Registry registry = new Registry(admin().schemas());
+        set.ifPresent(level -> registry.setLevel(subject, level.name()));
+        if (reset) {
+            registry.resetLevel(subject);
         }
+        Registry.Level level = registry.level(subject);
+        String source =
+                switch (level.source()) {
+                    case "subject" -> "set for " + Printable.of(subject.orElseThrow());
+                    case "context" -> "set for the context";
+                    default -> "the global level";
+                };
+        output.tell(
+                level.name() + " (" + source + ")",
+                "subject",
+                subject,
+                "compatibility",
+                level.name(),
+                "source",
+                level.source());
+        subject.ifPresent(name -> warnIfUnknown(registry, name));
         return 0;
     }
 

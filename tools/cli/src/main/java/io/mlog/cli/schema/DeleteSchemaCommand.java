@@ -1,17 +1,13 @@
 package io.mlog.cli.schema;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,11 +27,8 @@ import picocli.CommandLine.Parameters;
             "  mlog schema delete orders-value --version 3",
             "  mlog schema delete orders-value --permanent --if-exists"
         })
-final class DeleteSchemaCommand implements Callable<Integer> {
+final class DeleteSchemaCommand extends ConfirmedCommand {
     @Mixin HelpOption help = new HelpOption();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Parameters(paramLabel = "SUBJECT", description = SchemaCommand.SUBJECT)
     private String subject = "";
@@ -60,21 +53,16 @@ final class DeleteSchemaCommand implements Callable<Integer> {
     private boolean ifExists;
 
     @Override
-    public Integer call() {
-        List<Integer> deleted;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (!confirmation.askIfInteractive(
-                    connect,
-                    admin,
-                    "This %sdeletes %s of subject %s."
-                            .formatted(
-                                    permanent ? "permanently " : "soft-",
-                                    version.map(one -> "version " + one).orElse("all versions"),
-                                    subject))) {
-                return 1;
-            }
-            deleted = delete(admin);
+    protected int run() {
+        if (!confirmIfInteractive(
+                "This %sdeletes %s of subject %s."
+                        .formatted(
+                                permanent ? "permanently " : "soft-",
+                                version.map(one -> "version " + one).orElse("all versions"),
+                                subject))) {
+            return 1;
         }
+        List<Integer> deleted = delete();
         String name = Printable.of(subject);
         String sentence =
                 deleted.isEmpty()
@@ -102,9 +90,9 @@ final class DeleteSchemaCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<Integer> delete(AdminClient admin) {
+    private List<Integer> delete() {
         try {
-            Registry registry = new Registry(admin.schemas());
+            Registry registry = new Registry(admin().schemas());
             return version.map(one -> List.of(registry.delete(subject, one, permanent)))
                     .orElseGet(() -> registry.delete(subject, permanent));
         } catch (MlogException e) {

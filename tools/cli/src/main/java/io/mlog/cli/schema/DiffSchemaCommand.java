@@ -1,9 +1,7 @@
 package io.mlog.cli.schema;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.console.registry.LineDiff;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
@@ -13,9 +11,7 @@ import io.mlog.model.MlogException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Compares two versions of a subject. */
@@ -33,10 +29,7 @@ import picocli.CommandLine.Parameters;
             "  mlog schema diff orders-value",
             "  mlog schema diff orders-value 1 3"
         })
-final class DiffSchemaCommand implements Callable<Integer> {
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class DiffSchemaCommand extends AdminCommand {
     @Parameters(index = "0", paramLabel = "SUBJECT", description = SchemaCommand.SUBJECT)
     private String subject = "";
 
@@ -57,14 +50,10 @@ final class DiffSchemaCommand implements Callable<Integer> {
     private NumberOrLatest to = NumberOrLatest.LATEST;
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Registry registry = new Registry(admin.schemas());
-            SubjectVersion second = registry.version(subject, to);
-            print(
-                    registry.version(subject, from.orElseGet(() -> before(registry, second))),
-                    second);
-        }
+    protected int run() {
+        Registry registry = new Registry(admin().schemas());
+        SubjectVersion second = registry.version(subject, to);
+        print(registry.version(subject, from.orElseGet(() -> before(registry, second))), second);
         return 0;
     }
 

@@ -1,16 +1,13 @@
 package io.mlog.cli.schema;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
 import io.mlog.console.registry.SubjectVersion;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,9 +27,7 @@ import picocli.CommandLine.Option;
             "  mlog schema register orders-value order.proto --reference address.proto=address:1",
             "  echo '\"string\"' | mlog schema register orders-key --type avro"
         })
-final class RegisterSchemaCommand implements Callable<Integer> {
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class RegisterSchemaCommand extends AdminCommand {
     @Mixin private SchemaOptions proposed = new SchemaOptions();
 
     @Option(
@@ -43,10 +38,10 @@ final class RegisterSchemaCommand implements Callable<Integer> {
     private boolean normalize;
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         Schema schema = proposed.read();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            register(new Registry(admin.schemas()), proposed.subject(), schema);
+        try {
+            register(new Registry(admin().schemas()), proposed.subject(), schema);
         } catch (MlogException e) {
             throw proposed.explained(e, schema);
         }

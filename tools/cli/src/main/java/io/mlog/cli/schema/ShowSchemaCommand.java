@@ -1,9 +1,7 @@
 package io.mlog.cli.schema;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
@@ -11,15 +9,12 @@ import io.mlog.console.registry.SubjectVersion;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Prints one schema. */
 @Command(
@@ -35,11 +30,8 @@ import picocli.CommandLine.Spec;
             "  mlog schema show orders-value --version 2 > order.avsc",
             "  mlog schema show --id 7 --output json"
         })
-final class ShowSchemaCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+final class ShowSchemaCommand extends AdminCommand {
     @Mixin HelpOption help = new HelpOption();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Parameters(arity = "0..1", paramLabel = "SUBJECT", description = SchemaCommand.SUBJECT)
     private Optional<String> subject = Optional.empty();
@@ -58,18 +50,16 @@ final class ShowSchemaCommand implements Callable<Integer> {
     private Optional<Integer> id = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         if (id.isPresent() && (subject.isPresent() || version.isPresent())) {
             throw wrong("--id cannot be combined with a subject or --version");
         }
         if (id.isEmpty() && subject.isEmpty()) {
             throw wrong("the subject is missing: give it as an argument, or use --id");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Registry registry = new Registry(admin.schemas());
-            subject.ifPresent(name -> showVersion(registry, name));
-            id.ifPresent(number -> showId(registry, number));
-        }
+        Registry registry = new Registry(admin().schemas());
+        subject.ifPresent(name -> showVersion(registry, name));
+        id.ifPresent(number -> showId(registry, number));
         return 0;
     }
 

@@ -65,6 +65,8 @@ public class BrokerOptions {
     /** Made once: it may ask for a password, or read it from a pipe. */
     private Optional<ConnectionConfig> connection = Optional.empty();
 
+    private boolean isClusterChecked;
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
@@ -78,7 +80,11 @@ public class BrokerOptions {
                 throw refused(String.valueOf(e.getMessage()));
             }
             new NoBrokerHint(connection.get().addresses(), connection.get().notices()).start();
+        }
+        // A failed check is repeated, in case the command has caught its error.
+        if (!isClusterChecked) {
             clusterId.ifPresent(this::requireCluster);
+            isClusterChecked = true;
         }
         return connection.get();
     }

@@ -20,6 +20,11 @@ public final class OutputOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
+    /** The format that the user has chosen. */
+    public Output format() {
+        return output;
+    }
+
     /** Whether scripts read the output: sentences for people then go to stderr. */
     public boolean isJson() {
         return output == Output.JSON;

@@ -1,23 +1,17 @@
 package io.mlog.cli.topic;
 
 import io.mlog.cli.apply.LossCheck;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.services.text.Unit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Changes a topic's configuration or raises its number of partitions. */
 @Command(
@@ -31,11 +25,7 @@ import picocli.CommandLine.Spec;
             "  # Reset a config to its default:",
             "  mlog topic alter orders --config retention.ms="
         })
-final class AlterTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
+final class AlterTopicCommand extends ConfirmedCommand {
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(
@@ -53,7 +43,7 @@ final class AlterTopicCommand implements Callable<Integer> {
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = topic.name();
         if (partitions.isEmpty() && configs.isEmpty()) {
             throw new ParameterException(
@@ -63,23 +53,21 @@ final class AlterTopicCommand implements Callable<Integer> {
         Unit.plain(configs)
                 .forEach((config, value) ->
                         changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            AlterTopic.Request request =
-                    new AlterTopic.Request(name, CreateTopicCommand.number(partitions), changes);
-            if (!confirmation.warnAndAsk(connect, admin, new LossCheck(admin).of(request))) {
-                return 1;
-            }
-            AlterTopic.Response altered = admin.alterTopic(request);
-            output.tell(
-                    TopicText.altered(altered),
-                    "topic",
-                    altered.topic(),
-                    "partitions",
-                    altered.partitions(),
-                    "configs",
-                    new TreeMap<>(altered.configs()));
-            TieringWarning.print(admin, name, configs, spec.commandLine().getErr());
+        AlterTopic.Request request =
+                new AlterTopic.Request(name, CreateTopicCommand.number(partitions), changes);
+        if (!warnAndConfirm(new LossCheck(admin()).of(request))) {
+            return 1;
         }
+        AlterTopic.Response altered = admin().alterTopic(request);
+        output.tell(
+                TopicText.altered(altered),
+                "topic",
+                altered.topic(),
+                "partitions",
+                altered.partitions(),
+                "configs",
+                new TreeMap<>(altered.configs()));
+        TieringWarning.print(admin(), name, configs, spec.commandLine().getErr());
         return 0;
     }
 }

@@ -1,8 +1,6 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicName;
@@ -12,12 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Creates topics. Each accepts records when the command ends, unless its logs take over 20 s. */
 @Command(
@@ -30,10 +25,7 @@ import picocli.CommandLine.Spec;
             "  mlog topic create orders --partitions 6 --replication-factor 3 --if-not-exists",
             "  mlog topic create orders --config retention.ms=7d"
         })
-final class CreateTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class CreateTopicCommand extends AdminCommand {
     @Mixin private TopicsOption topics = new TopicsOption();
 
     @Option(
@@ -62,23 +54,21 @@ final class CreateTopicCommand implements Callable<Integer> {
     private boolean ifNotExists;
 
     @Override
-    public Integer call() {
+    protected int run() {
         // An invalid name is often a misplaced argument, such as a second config.
         topics.names().forEach(TopicName::check);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return topics.forEach(name -> create(admin, name));
-        }
+        return topics.forEach(this::create);
     }
 
-    private void create(AdminClient admin, String name) {
+    private void create(String name) {
         try {
             CreateTopic.Response created =
-                    admin.createTopic(
-                            new CreateTopic.Request(
-                                    name,
-                                    number(replicas),
-                                    number(partitions),
-                                    Unit.plain(configs)));
+                    admin().createTopic(
+                                    new CreateTopic.Request(
+                                            name,
+                                            number(replicas),
+                                            number(partitions),
+                                            Unit.plain(configs)));
             output.tell(
                     TopicText.created(created),
                     "topic",
@@ -87,7 +77,7 @@ final class CreateTopicCommand implements Callable<Integer> {
                     created.topicId(),
                     "partitions",
                     created.partitions().stream().map(TopicJson::placement).toList());
-            TieringWarning.print(admin, name, configs, spec.commandLine().getErr());
+            TieringWarning.print(admin(), name, configs, spec.commandLine().getErr());
         } catch (MlogException e) {
             if (!ifNotExists || e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
                 throw e;

@@ -1,23 +1,17 @@
 package io.mlog.cli.topic;
 
 import io.mlog.cli.apply.LossCheck;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.ListDeletedTopics.Entry;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Deletes topics with all their records. */
 @Command(
@@ -33,11 +27,7 @@ import picocli.CommandLine.Spec;
             "  mlog topic delete orders payments --if-exists",
             "  mlog topic delete orders --permanently"
         })
-final class DeleteTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
+final class DeleteTopicCommand extends ConfirmedCommand {
     @Mixin private TopicsOption topics = new TopicsOption();
 
     @Option(names = "--if-exists", description = "Succeed if the topic does not exist.")
@@ -51,25 +41,23 @@ final class DeleteTopicCommand implements Callable<Integer> {
     private boolean permanently;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run() throws InterruptedException {
         List<String> names = topics.names();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            // A permanent deletion has its own question for each topic, which may already be
-            // deleted.
-            if (!permanently && !confirm(admin, names)) {
-                return 1;
-            }
-            return topics.each(name -> deleteIfPresent(admin, name));
+        // A permanent deletion has its own question for each topic, which may already be
+        // deleted.
+        if (!permanently && !confirmDeletion(names)) {
+            return 1;
         }
+        return topics.each(this::deleteIfPresent);
     }
 
-    private int deleteIfPresent(AdminClient admin, String name) throws InterruptedException {
+    private int deleteIfPresent(String name) throws InterruptedException {
         try {
-            AfterDeletion after = new AfterDeletion(admin.deletedTopics(), name);
+            AfterDeletion after = new AfterDeletion(admin().deletedTopics(), name);
             if (permanently) {
-                return deletePermanently(admin, after);
+                return deletePermanently(after);
             }
-            delete(admin, name);
+            delete(name);
             after.undoHint().ifPresent(this::say);
         } catch (MlogException e) {
             if (!ifExists || e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -85,12 +73,11 @@ final class DeleteTopicCommand implements Callable<Integer> {
         return 0;
     }
 
-    private int deletePermanently(AdminClient admin, AfterDeletion after)
-            throws InterruptedException {
+    private int deletePermanently(AfterDeletion after) throws InterruptedException {
         String name = after.name();
         TopicId id;
         try {
-            id = admin.describeTopic(name).topicId();
+            id = admin().describeTopic(name).topicId();
         } catch (MlogException e) {
             if (e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
                 throw e;
@@ -100,31 +87,29 @@ final class DeleteTopicCommand implements Callable<Integer> {
             say(
                     "Topic %s was already deleted at %s. This permanently deletes its records."
                             .formatted(name, DeletedText.time(deleted.sinceMs()).orElseThrow()));
-            return confirmation.ask(connect, admin) ? discard(after, deleted.topicId()) : 1;
+            return confirm() ? discard(after, deleted.topicId()) : 1;
         }
-        if (!confirm(admin, List.of(name))) {
+        if (!confirmDeletion(List.of(name))) {
             return 1;
         }
-        delete(admin, name);
+        delete(name);
         return discard(after, id);
     }
 
     /** Without a preview the deletion is expected to fail, but the topic may appear meanwhile. */
-    private boolean confirm(AdminClient admin, List<String> names) {
-        List<String> preview = new LossCheck(admin).ofDeletion(names, permanently);
+    private boolean confirmDeletion(List<String> names) {
+        List<String> preview = new LossCheck(admin()).ofDeletion(names, permanently);
         return preview.isEmpty()
-                ? confirmation.askIfInteractive(
-                        connect,
-                        admin,
+                ? confirmIfInteractive(
                         (names.size() == 1
                                         ? "This deletes topic %s and all its records."
                                         : "This deletes the topics %s and all their records.")
                                 .formatted(String.join(", ", names)))
-                : confirmation.warnAndAsk(connect, admin, preview);
+                : warnAndConfirm(preview);
     }
 
-    private void delete(AdminClient admin, String name) {
-        admin.deleteTopic(name);
+    private void delete(String name) {
+        admin().deleteTopic(name);
         output.tell("deleted " + Printable.of(name), "topic", name, "deleted", true);
     }
 
@@ -134,7 +119,7 @@ final class DeleteTopicCommand implements Callable<Integer> {
                 new Discards(
                                 after.deleted(),
                                 output,
-                                connect.timeout().orElse(Discards.DEFAULT_WAIT))
+                                requestTimeout().orElse(Discards.DEFAULT_WAIT))
                         .run(
                                 entries.stream()
                                         .filter(each -> AfterDeletion.belongsTo(each, id))

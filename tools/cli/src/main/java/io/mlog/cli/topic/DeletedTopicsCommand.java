@@ -1,19 +1,13 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.ListDeletedTopics;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists the data that can be undeleted. */
 @Command(
@@ -27,11 +21,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic deleted", "  mlog topic deleted orders --output json"})
-final class DeletedTopicsCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class DeletedTopicsCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
@@ -45,12 +35,9 @@ final class DeletedTopicsCommand implements Callable<Integer> {
     private Optional<String> option = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<String> topic = Names.optional(spec, "topic", argument, option);
-        ListDeletedTopics.Response listed;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            listed = admin.deletedTopics().list(topic);
-        }
+        ListDeletedTopics.Response listed = admin().deletedTopics().list(topic);
         PrintWriter out = spec.commandLine().getOut();
         if (output.isJson()) {
             DeletedText.json(listed).forEach(out::println);

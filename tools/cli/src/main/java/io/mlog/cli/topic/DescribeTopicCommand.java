@@ -1,16 +1,11 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.protocol.DescribeTopic;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Describes topics. */
 @Command(
@@ -28,36 +23,25 @@ import picocli.CommandLine.Spec;
             "  mlog topic describe orders payments --all",
             "  mlog topic describe orders --output json"
         })
-final class DescribeTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
+final class DescribeTopicCommand extends AdminCommand {
     @Mixin private TopicsOption topics = new TopicsOption();
 
     @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description =
-                    "Output format (default: plain). json prints one object per topic, which always"
-                            + " includes all configs.")
-    private Output output = Output.PLAIN;
-
-    @Option(
             names = {"-a", "--all"},
-            description = "Also show the configs that have their default values.")
+            description =
+                    "Also show the configs that have their default values, as json always does.")
     private boolean all;
 
     @Override
-    public Integer call() {
+    protected int run() {
         String first = topics.names().getFirst();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return topics.forEach(
-                    name -> print(admin.describeTopicByLeaders(name), name.equals(first)));
-        }
+        return topics.forEach(
+                name -> print(admin().describeTopicByLeaders(name), name.equals(first)));
     }
 
     private void print(DescribeTopic.Response description, boolean first) {
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case PLAIN -> out.print((first ? "" : "\n") + TopicText.describe(description, all));
             case JSON -> out.println(TopicJson.of(description));
         }

@@ -1,10 +1,7 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.ListDeletedTopics;
@@ -13,14 +10,11 @@ import io.mlog.protocol.ListDeletedTopics.Entry;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Permanently deletes the data that could be undeleted. */
 @Command(
@@ -35,11 +29,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic discard orders", "  mlog topic discard --all --yes"})
-final class DiscardTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
+final class DiscardTopicCommand extends ConfirmedCommand {
     @Mixin private EntryIdOption entry = new EntryIdOption();
 
     @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Former name of the topic.")
@@ -62,49 +52,47 @@ final class DiscardTopicCommand implements Callable<Integer> {
     private boolean setAside;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run() throws InterruptedException {
         Optional<String> topic = Names.optional(spec, "topic", argument, option);
         if (all == topic.isPresent() || (all && entry.id().isPresent())) {
             throw new ParameterException(
                     spec.commandLine(), "give either a topic name, with or without --id, or --all");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            ListDeletedTopics.Response listed = admin.deletedTopics().list(topic);
-            List<Entry> selected = listed.entries().stream().filter(this::selects).toList();
-            boolean withSetAside = setAside || entry.id().isPresent();
-            List<Entry> entries =
-                    selected.stream().filter(each -> withSetAside || !each.isSetAside()).toList();
-            DeletedText.unreachable(listed.unreachable()).ifPresent(this::say);
-            if (entries.size() < selected.size()) {
-                int kept = selected.size() - entries.size();
-                say(
-                        "This keeps %s of data that brokers have set aside: add --set-aside to discard that too."
-                                .formatted(Plural.of(kept, "entry", "entries")));
-            }
-            if (!entries.isEmpty() && !confirm(entries, listed.unreachable().isEmpty(), admin)) {
-                return 1;
-            }
-            Discards discards =
-                    new Discards(
-                            admin.deletedTopics(),
-                            output,
-                            connect.timeout().orElse(Discards.DEFAULT_WAIT));
-            int exit = discards.run(entries);
-            List<Discard> earlier =
-                    listed.discards().stream().filter(each -> selects(each.topicId())).toList();
-            earlier.forEach(each -> discards.print(each, List.of()));
-            if (setAside && !listed.unreachable().isEmpty()) {
-                say(
-                        "Data that is set aside on %s may remain: repeat the command when every broker is online."
-                                .formatted(String.join(", ", listed.unreachable())));
-                return 1;
-            }
-            if (entries.isEmpty() && earlier.isEmpty()) {
-                say("Nothing was discarded: 'mlog topic deleted' lists what is kept.");
-                return all ? 0 : 1;
-            }
-            return exit;
+        ListDeletedTopics.Response listed = admin().deletedTopics().list(topic);
+        List<Entry> selected = listed.entries().stream().filter(this::selects).toList();
+        boolean withSetAside = setAside || entry.id().isPresent();
+        List<Entry> entries =
+                selected.stream().filter(each -> withSetAside || !each.isSetAside()).toList();
+        DeletedText.unreachable(listed.unreachable()).ifPresent(this::say);
+        if (entries.size() < selected.size()) {
+            int kept = selected.size() - entries.size();
+            say(
+                    "This keeps %s of data that brokers have set aside: add --set-aside to discard that too."
+                            .formatted(Plural.of(kept, "entry", "entries")));
         }
+        if (!entries.isEmpty() && !confirmDiscard(entries, listed.unreachable().isEmpty())) {
+            return 1;
+        }
+        Discards discards =
+                new Discards(
+                        admin().deletedTopics(),
+                        output,
+                        requestTimeout().orElse(Discards.DEFAULT_WAIT));
+        int exit = discards.run(entries);
+        List<Discard> earlier =
+                listed.discards().stream().filter(each -> selects(each.topicId())).toList();
+        earlier.forEach(each -> discards.print(each, List.of()));
+        if (setAside && !listed.unreachable().isEmpty()) {
+            say(
+                    "Data that is set aside on %s may remain: repeat the command when every broker is online."
+                            .formatted(String.join(", ", listed.unreachable())));
+            return 1;
+        }
+        if (entries.isEmpty() && earlier.isEmpty()) {
+            say("Nothing was discarded: 'mlog topic deleted' lists what is kept.");
+            return all ? 0 : 1;
+        }
+        return exit;
     }
 
     /** The discard of a deleted topic includes the records that its retention had removed. */
@@ -116,13 +104,13 @@ final class DiscardTopicCommand implements Callable<Integer> {
         return entry.id().map(id::equals).orElse(true);
     }
 
-    private boolean confirm(List<Entry> entries, boolean complete, AdminClient admin) {
+    private boolean confirmDiscard(List<Entry> entries, boolean complete) {
         say("This permanently deletes the following data. It cannot be undeleted afterwards.");
         say(DeletedText.table(entries, complete).stripTrailing());
         if (entries.stream().anyMatch(Entry::isSetAside)) {
             say("Data that was set aside may be the only copy of its records.");
         }
-        return confirmation.ask(connect, admin);
+        return confirm();
     }
 
     private void say(String lines) {

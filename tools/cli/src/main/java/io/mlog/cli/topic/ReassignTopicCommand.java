@@ -1,10 +1,8 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
-import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.ListReassignments;
 import io.mlog.protocol.ReassignPartitions;
@@ -14,15 +12,12 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Moves a topic's replicas to other nodes, or changes their number. */
 @Command(
@@ -41,12 +36,9 @@ import picocli.CommandLine.Spec;
             "  mlog topic reassign orders --replication-factor 2",
             "  mlog topic reassign orders --cancel"
         })
-final class ReassignTopicCommand implements Callable<Integer> {
+final class ReassignTopicCommand extends AdminCommand {
     private static final long LOOK_MS = 500;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(
@@ -107,25 +99,23 @@ final class ReassignTopicCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run() throws InterruptedException {
         String name = topic.name();
         if (wish.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
                     "one of --to, --replication-factor, --cancel and --unpin is required");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            ReassignPartitions.Response response =
-                    admin.reassign(
-                            new ReassignPartitions.Request(
-                                    name, CreateTopicCommand.number(partition), wish.target()));
-            boolean refused = print(response);
-            boolean underWay = response.partitions().stream().anyMatch(Moved::underWay);
-            if (waitSeconds.isPresent() && underWay) {
-                refused |= !await(admin, waitSeconds.get());
-            }
-            return refused ? 1 : 0;
+        ReassignPartitions.Response response =
+                admin().reassign(
+                                new ReassignPartitions.Request(
+                                        name, CreateTopicCommand.number(partition), wish.target()));
+        boolean refused = print(response);
+        boolean underWay = response.partitions().stream().anyMatch(Moved::underWay);
+        if (waitSeconds.isPresent() && underWay) {
+            refused |= !await(waitSeconds.get());
         }
+        return refused ? 1 : 0;
     }
 
     /** Prints the result; returns whether any partition was refused. */
@@ -158,11 +148,11 @@ final class ReassignTopicCommand implements Callable<Integer> {
         return refused;
     }
 
-    private boolean await(AdminClient admin, int seconds) throws InterruptedException {
+    private boolean await(int seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         int told = -1;
         while (true) {
-            List<ListReassignments.Move> left = admin.reassignments(Optional.of(topic.name()));
+            List<ListReassignments.Move> left = admin().reassignments(Optional.of(topic.name()));
             if (left.size() != told) {
                 told = left.size();
                 output.tell(

@@ -1,20 +1,14 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.Output;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.ListReassignments;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists the partitions whose replicas are moving. */
 @Command(
@@ -23,10 +17,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic reassignments", "  mlog topic reassignments orders"})
-final class ReassignmentsCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-
+final class ReassignmentsCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
@@ -39,21 +30,12 @@ final class ReassignmentsCommand implements Callable<Integer> {
             description = "Alternative to the TOPIC argument.")
     private Optional<String> option = Optional.empty();
 
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description = "Output format (default: plain). json prints one object per partition.")
-    private Output output = Output.PLAIN;
-
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<String> topic = Names.optional(spec, "topic", argument, option);
-        List<ListReassignments.Move> moves;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            moves = admin.reassignments(topic);
-        }
+        List<ListReassignments.Move> moves = admin().reassignments(topic);
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case PLAIN -> out.print(TopicText.moves(moves));
             case JSON -> moves.forEach(move -> out.println(TopicJson.of(move)));
         }

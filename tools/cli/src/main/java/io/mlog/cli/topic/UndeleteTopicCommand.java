@@ -1,24 +1,18 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.client.DeletedTopics;
 import io.mlog.model.Plural;
 import io.mlog.protocol.UndeleteTopic;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Turns kept data into a topic again. */
 @Command(
@@ -36,14 +30,10 @@ import picocli.CommandLine.Spec;
             "  mlog topic undelete orders --as orders-old --dry-run",
             "  mlog topic undelete orders --reclaim-name"
         })
-final class UndeleteTopicCommand implements Callable<Integer> {
+final class UndeleteTopicCommand extends ConfirmedCommand {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(30);
     private static final long POLL_MS = 100;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
     @Mixin private TopicOption topic = new TopicOption();
     @Mixin private EntryIdOption entry = new EntryIdOption();
 
@@ -66,32 +56,30 @@ final class UndeleteTopicCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run() throws InterruptedException {
         String name = topic.name();
         if (reclaimName && newName.isPresent()) {
             throw new ParameterException(
                     spec.commandLine(), "--reclaim-name and --as cannot be used together");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            UndeleteTopic.Response plan =
-                    reclaimName
-                            ? admin.deletedTopics().planReclaimName(name, entry.id())
-                            : admin.deletedTopics().planUndelete(name, entry.id(), newName);
-            plan.warnings().forEach(warning -> say("Warning: " + warning));
-            if (dryRun) {
-                print(plan.done() ? "already undeleted" : "would undelete", plan);
-                plan.notes().forEach(this::say);
-                return 0;
-            }
-            if (!plan.warnings().isEmpty() && !confirmation.ask(connect, admin)) {
-                return 1;
-            }
-            UndeleteTopic.Response result = undelete(admin.deletedTopics(), plan);
-            print(plan.done() ? "already undeleted" : "undeleted", result);
-            result.notes().forEach(this::say);
-            result.waitingFor().forEach(this::say);
-            return result.waitingFor().isEmpty() ? 0 : 1;
+        UndeleteTopic.Response plan =
+                reclaimName
+                        ? admin().deletedTopics().planReclaimName(name, entry.id())
+                        : admin().deletedTopics().planUndelete(name, entry.id(), newName);
+        plan.warnings().forEach(warning -> say("Warning: " + warning));
+        if (dryRun) {
+            print(plan.done() ? "already undeleted" : "would undelete", plan);
+            plan.notes().forEach(this::say);
+            return 0;
         }
+        if (!plan.warnings().isEmpty() && !confirm()) {
+            return 1;
+        }
+        UndeleteTopic.Response result = undelete(admin().deletedTopics(), plan);
+        print(plan.done() ? "already undeleted" : "undeleted", result);
+        result.notes().forEach(this::say);
+        result.waitingFor().forEach(this::say);
+        return result.waitingFor().isEmpty() ? 0 : 1;
     }
 
     private UndeleteTopic.Response undelete(DeletedTopics deleted, UndeleteTopic.Response plan)
@@ -100,7 +88,7 @@ final class UndeleteTopicCommand implements Callable<Integer> {
         if (!plan.done()) {
             result = reclaimName ? deleted.reclaimName(plan) : deleted.undelete(plan);
         }
-        long deadline = System.nanoTime() + connect.timeout().orElse(LEADER_WAIT).toNanos();
+        long deadline = System.nanoTime() + requestTimeout().orElse(LEADER_WAIT).toNanos();
         while (!result.waitingFor().isEmpty() && System.nanoTime() - deadline < 0) {
             TimeUnit.MILLISECONDS.sleep(POLL_MS);
             // Only a dry run, so that a topic that was deleted again meanwhile stays deleted.

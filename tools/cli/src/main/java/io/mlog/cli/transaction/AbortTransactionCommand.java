@@ -1,21 +1,14 @@
 package io.mlog.cli.transaction;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
 import io.mlog.model.TopicPartition;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Aborts a transaction by its id, or one that hangs by its place. */
 @Command(
@@ -32,12 +25,7 @@ import picocli.CommandLine.Spec;
             "  mlog transaction abort payments",
             "  mlog transaction abort --topic orders --partition 0 --offset 42"
         })
-final class AbortTransactionCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
-
+final class AbortTransactionCommand extends ConfirmedCommand {
     @Parameters(arity = "0..1", paramLabel = "ID", description = "Transactional id.")
     private Optional<String> argument = Optional.empty();
 
@@ -63,38 +51,34 @@ final class AbortTransactionCommand implements Callable<Integer> {
     private Optional<Long> offset = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<String> id = Names.optional(spec, "id", argument, option);
         check(id);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (!confirmation.askIfInteractive(
-                    connect, admin, "This aborts the transaction and discards its records.")) {
-                return 1;
-            }
-            if (id.isPresent()) {
-                admin.abortTransaction(id.get());
-                output.tell(
-                        TransactionForms.aborted(id.get()),
-                        "transactionalId",
-                        id.get(),
-                        "aborted",
-                        true);
-            } else {
-                TopicPartition place =
-                        new TopicPartition(topic.orElseThrow(), partition.orElseThrow());
-                admin.abortHangingTransaction(place, offset.orElseThrow());
-                output.tell(
-                        "aborted the transaction at offset %d of %s"
-                                .formatted(offset.orElseThrow(), place),
-                        "topic",
-                        topic,
-                        "partition",
-                        partition,
-                        "firstOffset",
-                        offset,
-                        "aborted",
-                        true);
-            }
+        if (!confirmIfInteractive("This aborts the transaction and discards its records.")) {
+            return 1;
+        }
+        if (id.isPresent()) {
+            admin().abortTransaction(id.get());
+            output.tell(
+                    TransactionForms.aborted(id.get()),
+                    "transactionalId",
+                    id.get(),
+                    "aborted",
+                    true);
+        } else {
+            TopicPartition place = new TopicPartition(topic.orElseThrow(), partition.orElseThrow());
+            admin().abortHangingTransaction(place, offset.orElseThrow());
+            output.tell(
+                    "aborted the transaction at offset %d of %s"
+                            .formatted(offset.orElseThrow(), place),
+                    "topic",
+                    topic,
+                    "partition",
+                    partition,
+                    "firstOffset",
+                    offset,
+                    "aborted",
+                    true);
         }
         return 0;
     }

@@ -1,20 +1,14 @@
 package io.mlog.cli.transaction;
 
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.TransactionStatus;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Describes a transactional id. */
 @Command(
@@ -27,11 +21,7 @@ import picocli.CommandLine.Spec;
             "  mlog transaction describe payments",
             "  mlog transaction describe payments --output json"
         })
-final class DescribeTransactionCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class DescribeTransactionCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "ID",
@@ -43,17 +33,14 @@ final class DescribeTransactionCommand implements Callable<Integer> {
     private Optional<String> option = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         String id =
                 Names.optional(spec, "id", argument, option)
                         .orElseThrow(() ->
                                 new ParameterException(
                                         spec.commandLine(),
                                         "the transactional id is missing: give it as an argument or with --id"));
-        TransactionStatus transaction;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            transaction = admin.describeTransaction(id);
-        }
+        TransactionStatus transaction = admin().describeTransaction(id);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 output.isJson()
