@@ -25,7 +25,7 @@ public final class SuggestionWriter extends PrintWriter {
                             + "|(?:=|--id |\\b[Gg]roup (?:delete )?|\\b[Uu]ser )(?:'[^'\\n]*+'|\\\\')++"
                             + "|(?<![\\w./-]|\\b[Aa]n )(mlog)(?= (?:acl|apply|cluster(?! recover)"
                             + "|config|consume|export|group|link|produce|queue|quota|remote(?! check)"
-                            + "|schema|search|support-bundle|top|topic|transaction|user|why)\\b)");
+                            + "|clients|role|schema|search|support-bundle|top|topic|transaction|user|why)\\b)");
 
     private final Supplier<String> options;
 

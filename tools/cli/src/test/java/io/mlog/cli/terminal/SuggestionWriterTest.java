@@ -15,6 +15,7 @@ class SuggestionWriterTest {
                 "the topic's leader is offline: run 'mlog* why cluster'",
                 "mlog* topic create a && mlog* config --group=g --set a=b",
                 "move the group with 'mlog* group seek'",
+                "run 'mlog* role list', or mlog* clients",
                 "Group 'mlog queue' lags: mlog* config --group='it'\\''s mlog queue' --set a=b",
                 "mlog server, mlog remote check and mlog cluster recover do not connect",
                 "an mlog cluster has mlog topics",
