@@ -148,4 +148,12 @@ public record GroupOverview(
         }
         return places;
     }
+
+    /**
+     * Groups have no ID. This text stands in for one while the group is idle: it changes with the
+     * group's type and with every commit.
+     */
+    public String fingerprint() {
+        return group.groupType() + Set.copyOf(group.offsets()).hashCode();
+    }
 }

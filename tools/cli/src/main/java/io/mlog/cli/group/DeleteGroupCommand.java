@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.ReplayGroups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +30,8 @@ final class DeleteGroupCommand extends ConfirmedCommand {
     protected int run() {
         String name = group.name();
         try {
+            confirmation.about().group(admin(), name);
+            confirmation.warn(ReplayGroups.warnings(name));
             if (!confirmIfInteractive("This deletes group %s and its offsets.".formatted(name))) {
                 return 1;
             }

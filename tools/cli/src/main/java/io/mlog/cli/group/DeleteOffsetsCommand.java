@@ -3,6 +3,7 @@ package io.mlog.cli.group;
 import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.ReplayGroups;
 import io.mlog.protocol.PartitionOffset;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -33,6 +34,8 @@ final class DeleteOffsetsCommand extends ConfirmedCommand {
     @Override
     protected int run() {
         String name = group.name();
+        confirmation.about().group(admin(), name);
+        confirmation.warn(ReplayGroups.warnings(name));
         if (!confirmIfInteractive(
                 "This deletes the offsets of group %s in %s.".formatted(name, topic))) {
             return 1;

@@ -1,6 +1,7 @@
 package io.mlog.cli.link;
 
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ShownObjects;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -41,6 +42,7 @@ final class ChangeOptions {
      */
     int confirmAndRun(
             OutputOption output,
+            ShownObjects shown,
             BooleanSupplier confirmed,
             Function<Boolean, List<String>> request,
             String nothing,
@@ -55,6 +57,7 @@ final class ChangeOptions {
         if (dryRun || changes.isEmpty()) {
             return 0;
         }
+        shown.object("the list of changes", () -> request.apply(true));
         if (!confirmed.getAsBoolean()) {
             return 1;
         }

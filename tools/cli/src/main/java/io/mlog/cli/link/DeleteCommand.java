@@ -28,6 +28,7 @@ final class DeleteCommand extends ConfirmedCommand {
     protected int run() {
         return link.confirmAndRun(
                 output,
+                confirmation.about().link(admin(), link.name),
                 this::confirm,
                 dryRun ->
                         admin().links()

@@ -31,6 +31,7 @@ final class RecopyCommand extends ConfirmedCommand {
     protected int run() {
         return link.confirmAndRun(
                 output,
+                confirmation.about().link(admin(), link.name),
                 this::confirm,
                 dryRun ->
                         admin().links()

@@ -131,6 +131,7 @@ abstract class SwitchCommand extends ConfirmedCommand {
     }
 
     private int execute(Request request, Phase expected) {
+        confirmation.about().link(admin(), name);
         if (!confirm()) {
             return 1;
         }

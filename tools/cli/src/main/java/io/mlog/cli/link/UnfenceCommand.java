@@ -54,6 +54,10 @@ final class UnfenceCommand extends ConfirmedCommand {
         if (dryRun) {
             return 0;
         }
+        var listing = new UnfenceTopics.Request(topics, Optional.empty(), true);
+        confirmation
+                .about()
+                .object("the list of fences", () -> admin().links().unfence(listing).fences());
         if (!confirm()) {
             return 1;
         }

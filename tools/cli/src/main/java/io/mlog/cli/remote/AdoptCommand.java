@@ -34,6 +34,7 @@ final class AdoptCommand extends ConfirmedCommand {
         if (dryRun) {
             return 0;
         }
+        confirmation.about().object("the remote store", () -> admin().adoptStore(true));
         if (!confirm()) {
             return 1;
         }

@@ -54,6 +54,12 @@ final class DeleteSchemaCommand extends ConfirmedCommand {
 
     @Override
     protected int run() {
+        Registry registry = new Registry(admin().schemas());
+        confirmation
+                .about()
+                .object(
+                        "subject " + subject,
+                        () -> registry.version(subject, version.orElse(NumberOrLatest.LATEST)));
         if (!confirmIfInteractive(
                 "This %sdeletes %s of subject %s."
                         .formatted(
@@ -62,7 +68,7 @@ final class DeleteSchemaCommand extends ConfirmedCommand {
                                 subject))) {
             return 1;
         }
-        List<Integer> deleted = delete();
+        List<Integer> deleted = delete(registry);
         String name = Printable.of(subject);
         String sentence =
                 deleted.isEmpty()
@@ -90,9 +96,8 @@ final class DeleteSchemaCommand extends ConfirmedCommand {
         return 0;
     }
 
-    private List<Integer> delete() {
+    private List<Integer> delete(Registry registry) {
         try {
-            Registry registry = new Registry(admin().schemas());
             return version.map(one -> List.of(registry.delete(subject, one, permanent)))
                     .orElseGet(() -> registry.delete(subject, permanent));
         } catch (MlogException e) {

@@ -29,8 +29,15 @@ public final class Confirmation {
             description = "Do not ask for confirmation.")
     private boolean yes;
 
+    private final ShownObjects shown = new ShownObjects();
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
+
+    /** Receives the objects that must not change while the question is open. */
+    public ShownObjects about() {
+        return shown;
+    }
 
     /**
      * Whether to make the change that the caller has printed. Without a terminal, that requires
@@ -51,14 +58,21 @@ public final class Confirmation {
             say("mlog: nothing was changed: add --yes to confirm");
             return false;
         }
+        shown.remember();
         PrintWriter err = command.commandLine().getErr();
         err.print("Continue? [y/N] ");
         err.flush();
         boolean agreed = answer.get().strip().matches("(?i)y|yes");
         if (!agreed) {
             say("mlog: nothing was changed");
+            return false;
         }
-        return agreed;
+        Optional<String> changed = shown.changed();
+        changed.ifPresent(what ->
+                say(
+                        "mlog: %s is no longer as shown, so nothing was changed: run the command again"
+                                .formatted(what)));
+        return changed.isEmpty();
     }
 
     /**

@@ -55,6 +55,7 @@ final class AlterTopicCommand extends ConfirmedCommand {
                         changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
         AlterTopic.Request request =
                 new AlterTopic.Request(name, CreateTopicCommand.number(partitions), changes);
+        confirmation.about().topic(admin(), name);
         if (!warnAndConfirm(new LossCheck(admin()).of(request))) {
             return 1;
         }
