@@ -26,11 +26,21 @@ public record DecodedRecord(@RejectNull Optional<Part> key, @RejectNull Optional
      * @param schemaId empty if the schema is unknown
      * @param json compact JSON on one line
      * @param problem why the bytes cannot be decoded
+     * @param message the full name of the Protobuf message
+     * @param reversible whether encoding {@code json} with the schema and message keeps the value;
+     *     false if the JSON is truncated or has no schema, and from a broker of 0.4.0
      */
     public record Part(
             @RejectNull OptionalInt schemaId,
             @RejectNull Optional<String> json,
-            @RejectNull Optional<String> problem) {}
+            @RejectNull Optional<String> problem,
+            @RejectNull Optional<String> message,
+            @OmitDefault boolean reversible) {
+        /** A part that is only for display. */
+        public Part(OptionalInt schemaId, Optional<String> json, Optional<String> problem) {
+            this(schemaId, json, problem, Optional.empty(), false);
+        }
+    }
 
     /** Whether the key or value looks as if it had a schema ID, so that decoding may succeed. */
     public static boolean mayHaveSchema(FetchedRecord record) {

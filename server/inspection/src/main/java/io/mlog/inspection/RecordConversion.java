@@ -174,7 +174,9 @@ final class RecordConversion implements AutoCloseable {
                                 found.schemaId(),
                                 Optional.ofNullable(found.json())
                                         .map(json -> new String(json, UTF_8)),
-                                Optional.ofNullable(found.problem())));
+                                Optional.ofNullable(found.problem()),
+                                found.message(),
+                                found.json() != null));
     }
 
     private static @Nullable ByteBuffer header(FetchedRecord record, String name) {
@@ -212,7 +214,9 @@ final class RecordConversion implements AutoCloseable {
                                                                         json.charAt(chars))
                                                         ? chars - 1
                                                         : chars)),
-                part.problem());
+                part.problem(),
+                part.message(),
+                part.reversible() && part.json().orElse("").length() <= chars);
     }
 
     static long sizeBytes(DecodedRecord record) {

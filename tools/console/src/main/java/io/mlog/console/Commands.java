@@ -100,7 +100,7 @@ final class Commands {
                             visit.admin(),
                             topic,
                             query.numberOrLatest("key-schema"),
-                            Optional.empty());
+                            query.optional("key-message"));
             record = encoded(keys, record, "");
         }
         if (query.flag("schema")) {

@@ -17,13 +17,21 @@ import java.util.OptionalInt;
 record Decoded(Optional<Part> key, Optional<Part> value, Optional<String> problem) {
     /** A key or value as JSON, or the problem; {@code cut} if the JSON was truncated here. */
     record Part(
-            OptionalInt schemaId, Optional<String> json, boolean cut, Optional<String> problem) {
+            OptionalInt schemaId,
+            Optional<String> json,
+            boolean cut,
+            Optional<String> problem,
+            Optional<String> message,
+            boolean reversible) {
         static Part of(DecodedRecord.Part part, int maxChars) {
+            boolean cut = part.json().filter(json -> json.length() > maxChars).isPresent();
             return new Part(
                     part.schemaId(),
                     part.json().map(json -> json.substring(0, Math.min(json.length(), maxChars))),
-                    part.json().filter(json -> json.length() > maxChars).isPresent(),
-                    part.problem());
+                    cut,
+                    part.problem(),
+                    part.message(),
+                    part.reversible() && !cut);
         }
     }
 

@@ -116,14 +116,15 @@ final class SchemaViews {
                 TopicSubjects.latest(visit.admin(), topic, "-value").map(SubjectVersion::summary));
     }
 
-    /** A value of the schema that {@link Commands#write} would use for the same parameters. */
+    /** A value of the schema that {@link Commands#write} would use; with {@code key}, a key. */
     static Sample sample(Visit visit, Query query) {
         Registry registry = registry(visit);
         String topic = query.text("topic");
+        String suffix = query.flag("key") ? "-key" : "-value";
         String subject =
-                TopicSubjects.latest(visit.admin(), topic, "-value")
+                TopicSubjects.latest(visit.admin(), topic, suffix)
                         .map(SubjectVersion::subject)
-                        .orElse(topic + "-value");
+                        .orElse(topic + suffix);
         int id =
                 query.numberOrLatest("schema")
                         .number()

@@ -65,8 +65,10 @@ public final class RecordDecoder implements SchemaService.Decoder {
             return new SchemaService.Decoded(found.id, null, found.problem);
         }
         try {
-            return new SchemaService.Decoded(
-                    found.id, found.parsed.toJson(indexes, payload, maxBytes), null);
+            int start = indexes.position();
+            Optional<String> message = found.parsed.messageName(indexes, payload);
+            byte[] json = found.parsed.toJson(indexes.position(start), payload, maxBytes);
+            return new SchemaService.Decoded(found.id, json, null, message);
         } catch (InvalidValueException invalid) {
             if (invalid.isTooLarge() && maxBytes < SchemaService.MAX_CONVERTED_BYTES) {
                 throw new SchemaService.NeedsMoreRoom();
@@ -103,11 +105,7 @@ public final class RecordDecoder implements SchemaService.Decoder {
 
     private CompletableFuture<Optional<Found>> lookUp(Use use) {
         Optional<StoredSchema> schema =
-                use.schema.find(
-                        catalog.state(),
-                        subject ->
-                                topics.contains(subject.topic())
-                                        || topics.stream().anyMatch(subject::isForValuesOf));
+                use.schema.find(catalog.state(), SchemaId.subjectsOf(topics));
         if (!caughtUp && (schema.isEmpty() || !catalog.follower().isLoaded())) {
             return catalog.caughtUp()
                     .thenCompose(_ -> {

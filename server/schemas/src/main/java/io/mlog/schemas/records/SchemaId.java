@@ -45,6 +45,16 @@ record SchemaId(int id, @Nullable UUID guid) {
                 .or(() -> all.stream().findFirst());
     }
 
+    /**
+     * The subjects of these topics' keys and values. An ID can exist in several contexts, so
+     * decoding and encoding must prefer the same subjects.
+     */
+    static Predicate<Subject> subjectsOf(List<String> topics) {
+        return subject ->
+                topics.contains(subject.topic())
+                        || topics.stream().anyMatch(subject::isForValuesOf);
+    }
+
     static boolean isUsed(StoredSchema schema, Predicate<Subject> used) {
         return schema.versions().stream().anyMatch(version -> used.test(version.subject()));
     }

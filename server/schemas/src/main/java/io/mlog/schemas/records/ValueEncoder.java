@@ -37,9 +37,7 @@ public record ValueEncoder(int schemaId, ParsedSchema schema, Optional<String> m
                                         .schema(
                                                 Subject.DEFAULT_CONTEXT,
                                                 id.getAsInt(),
-                                                subject ->
-                                                        topics.stream()
-                                                                .anyMatch(subject::isForValuesOf))
+                                                SchemaId.subjectsOf(topics))
                                 : topics.stream()
                                         .flatMap(each ->
                                                 catalog

@@ -53,8 +53,21 @@ public interface SchemaService extends RegistryApi {
                 boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes, int maxBytes);
     }
 
-    /** A key or value as JSON in UTF-8, or the reason why it cannot be decoded. */
-    record Decoded(OptionalInt schemaId, byte @Nullable [] json, @Nullable String problem) {}
+    /**
+     * A key or value as JSON in UTF-8, or the reason why it cannot be decoded.
+     *
+     * @param message the full name of the Protobuf message
+     */
+    record Decoded(
+            OptionalInt schemaId,
+            byte @Nullable [] json,
+            @Nullable String problem,
+            Optional<String> message) {
+        /** A result without a Protobuf message. */
+        public Decoded(OptionalInt schemaId, byte @Nullable [] json, @Nullable String problem) {
+            this(schemaId, json, problem, Optional.empty());
+        }
+    }
 
     /** Encodes JSON documents with one schema. */
     interface Encoder {

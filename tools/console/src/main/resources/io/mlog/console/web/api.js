@@ -6,7 +6,7 @@ const PATIENCE_MS = 45_000;
 const REFRESH_MS = 2000;
 
 /** A GET, or with a body a POST. Fails with the broker's sentence, and `status` when it has answered. */
-export async function ask(name, parameters, { body, signal } = {}) {
+export async function ask(name, parameters, { body, signal, reviver } = {}) {
   let answer, text;
   try {
     answer = await fetch(url(`/api/${name}`, parameters), {
@@ -20,7 +20,7 @@ export async function ask(name, parameters, { body, signal } = {}) {
   }
   if (answer.status === 401) location.assign(loginUrl());
   if (!answer.ok) throw Object.assign(new Error(text.trim() || answer.statusText), { status: answer.status });
-  return JSON.parse(text);
+  return JSON.parse(text, reviver);
 }
 
 /** Changes something; every view then asks anew. */

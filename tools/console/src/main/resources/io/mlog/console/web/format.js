@@ -111,10 +111,12 @@ export function indented(text) {
 }
 
 /** A record as the line that `mlog producer connect --input json` takes. Decoded JSON is not parsed, so long numbers keep their digits. */
-export function recordLine({ key, value, headers, decoded, ...place }) {
+export function recordLine({ partition, offset, timestampMs, key, value, headers, decoded }) {
   const field = (name, data) => (data?.base64 ? { [`${name}Base64`]: data.base64 } : { [name]: data?.text ?? null });
   const line = JSON.stringify({
-    ...place,
+    partition,
+    offset,
+    timestampMs,
     ...field('key', key),
     ...field('value', value),
     headers: headers.length ? headers.map(header => ({ key: header.key, ...field('value', header.value) })) : undefined,

@@ -82,11 +82,9 @@ const Facts = ({ record, raw }) => html`
 function Uses({ topic, record }) {
   const { partition, offset, value, headers } = record;
   const whole = (value?.size ?? 0) <= WHOLE_BYTES && headers.length <= SHOWN_HEADERS;
-  // Only a schema can encode edited JSON again. In another format, the stored bytes are edited.
-  const editable = record.decoded.value?.schemaId === null ? { ...record, decoded: {} } : record;
   return html`
     <div class="buttons">
-      ${whole && html`<${Action} label="Edit and resend…" needs=${['PRODUCE', topic]} dialog=${WriteRecord} topic=${topic} record=${editable} />`}
+      ${whole && html`<${Action} label="Edit and resend…" needs=${['PRODUCE', topic]} dialog=${WriteRecord} topic=${topic} record=${record} />`}
       ${offset > 0 && html`<${Action} label="Delete earlier records…" needs=${['DELETE_RECORDS', topic]} dialog=${DeleteRecords} topic=${topic} partition=${partition} offset=${offset} />`}
       <${DeadLetterUses} topic=${topic} record=${record} />
       <a href=${recordUrl(topic, record, view())}>Permalink</a>

@@ -85,6 +85,9 @@ export function useSearch(query) {
   return { ...state, stop, more: () => run(state), again: () => run(BEGINNING) };
 }
 
+/** JavaScript's numbers would round a timestamp that a producer has given in nanoseconds. */
+const keepDigits = (name, value, context) => (name === 'timestampMs' && !Number.isSafeInteger(value) ? JSON.rawJSON(context.source) : value);
+
 /** Saves the whole matches as lines of JSON, the oldest first; tells their number, and whether these are all. */
 export async function download(query, signal) {
   const lines = [];
@@ -92,7 +95,7 @@ export async function download(query, signal) {
   let missed = false;
   let step = BEGINNING;
   while (step.left !== 0 && lines.length < MOST_DOWNLOADED && chars < MOST_DOWNLOADED_CHARS) {
-    step = await askStep('search', { ...query, columns: '', whole: 1, max: MOST_DOWNLOADED - lines.length }, { body: step.cursor, signal });
+    step = await askStep('search', { ...query, columns: '', whole: 1, max: MOST_DOWNLOADED - lines.length }, { body: step.cursor, signal, reviver: keepDigits });
     missed ||= step.missed.length > 0;
     for (const record of step.records) {
       lines.push(`${recordLine(record)}\n`);

@@ -1,7 +1,7 @@
 // Writing a record, a new one or an old one again. What is not edited keeps its bytes.
 import { html, useEffect, useState } from './ui.js';
 import { go, parameters, recordUrl } from './address.js';
-import { ask, command, useAnswer } from './api.js';
+import { ask, command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
 import { indented, recordLine } from './format.js';
 import { afterInput, joined, split } from './line-endings.js';
@@ -12,6 +12,10 @@ import { mlog, quotedJson } from './shell.js';
 const LONGEST_COMMAND = 4000;
 const SCHEMA_LOOKUP_MS = 10_000;
 const NEW_RECORD = { value: { text: '' }, headers: [] };
+const SCHEMA_LABELS = {
+  key: { schemaLabel: 'Encode JSON key with schema (latest or an ID)', messageLabel: 'Protobuf message of the key' },
+  value: { schemaLabel: 'Encode JSON with schema (latest or an ID)', messageLabel: 'Protobuf message' },
+};
 const FORMS = { text: 'Text', base64: 'Base64', none: 'Null' };
 
 function editable(data) {
@@ -53,67 +57,91 @@ function Headers({ of: headers, onChange }) {
     <div><button type="button" onClick=${add}>Add header</button></div>`;
 }
 
-/** Whether an encoded Protobuf value is of the first message in its schema, whose index is one zero byte. */
-function isFirstMessage({ value, headers }) {
-  const guid = headers.findLast(header => header.key === '__value_schema_id');
-  return atob((guid ?? { value }).value?.base64 ?? '').charCodeAt(guid ? 17 : 5) === 0;
-}
-
-const MessageField = input => html`
-  <${Field} label="Protobuf message" placeholder=${input.required ? 'required' : 'first in the schema'} ...${input} />`;
-
-/** JSON does not name its message, so the user must if the edited record is not of the first one. */
-function EditedMessageField({ record, changed, ...input }) {
-  const { data } = useAnswer('schema', { id: record.decoded.value.schemaId }, { once: true });
-  return html`<${MessageField} required=${changed && data?.schema.type === 'PROTOBUF' && !isFirstMessage(record)} ...${input} />`;
-}
-
 /** `{pending, key, value, problem}` with a topic's latest schemas. Records can also be produced while the registry is unavailable. */
 function useTopicSchema(topic, wanted) {
-  const [state, setState] = useState({ pending: wanted });
+  const [found, setFound] = useState();
   useEffect(() => {
-    if (!wanted) return;
-    ask('topic-schema', { topic }, { signal: AbortSignal.timeout(SCHEMA_LOOKUP_MS) }).then(setState, problem => setState({ problem }));
-  }, []);
-  return state;
+    if (!wanted || found) return;
+    ask('topic-schema', { topic }, { signal: AbortSignal.timeout(SCHEMA_LOOKUP_MS) }).then(setFound, problem => setFound({ problem }));
+  }, [wanted]);
+  return found ?? { pending: wanted };
 }
 
-function SampleButton({ of: query, replaces, onSample }) {
+/** The editing state of a record's key or value. It is edited as JSON only if its schema can encode that JSON again. */
+function useDraft(record, name) {
+  const stored = record[name];
+  const decoded = record.decoded?.[name]?.reversible ? record.decoded[name] : undefined;
+  const [original] = useState(() => editable(decoded ? { text: indented(decoded.json) } : stored));
+  const [data, setData] = useState(original);
+  const [choices, field] = useForm({ schema: decoded?.schemaId.toString(), message: decoded?.message ?? '' });
+  // Text that replaces null or binary data gets the topic's schema, as in a new record.
+  const usesTopicSchema = record === NEW_RECORD || (original.form !== 'text' && data.form === 'text');
+  return { name, stored, decoded, original, data, setData, choices, field, usesTopicSchema };
+}
+
+/** Adds what a draft sends: the stored bytes if it is `unchanged`, and otherwise its data with an `encoding`. */
+function resolved(draft, latest) {
+  const { stored, decoded, original, data, choices, usesTopicSchema } = draft;
+  const schemaText = choices.schema ?? (usesTopicSchema && latest ? 'latest' : '');
+  const schema = schemaText.trim();
+  const message = choices.message.trim();
+  const sameSchema = schema === `${decoded?.schemaId ?? ''}`;
+  const unchanged = sameSchema && message === (decoded?.message ?? '') && JSON.stringify(edited(data)) === JSON.stringify(edited(original));
+  const selected = schema === 'latest' && latest;
+  return {
+    ...draft,
+    schemaText,
+    selected,
+    unchanged,
+    mayBeProtobuf: schema && (sameSchema ? decoded.message : !selected || selected.schemaType === 'PROTOBUF'),
+    sent: unchanged ? stored : edited(data),
+    encoding: !unchanged && schema ? { schema, message } : {},
+  };
+}
+
+function SampleButton({ topic, of: { name, encoding, data, setData } }) {
   const [problem, setProblem] = useState();
   async function insert() {
     try {
-      const { json } = await ask('schema-sample', query);
-      if (json) onSample(indented(json));
-      setProblem(!json && { message: 'The broker cannot build a sample of this schema. Enter the value as JSON.' });
+      const { json } = await ask('schema-sample', { topic, ...encoding, key: name === 'key' ? 1 : '' });
+      if (json) setData(editable({ text: indented(json) }));
+      setProblem(!json && { message: `The broker cannot build a sample of this schema. Enter the ${name} as JSON.` });
     } catch (error) {
       setProblem(error);
     }
   }
   return html`
-    <div><button type="button" onClick=${insert}>${replaces ? 'Replace with sample value' : 'Insert sample value'}</button></div>
+    <div><button type="button" onClick=${insert}>${data.typed ? `Replace with sample ${name}` : `Insert sample ${name}`}</button></div>
     <${Problem} of=${problem} />`;
 }
 
-/** A decoded value is edited as JSON, and is encoded again only if it or its schema was changed. */
+function SchemaFields({ topic, of: part }) {
+  const { name, decoded, encoding, field, schemaText, selected, mayBeProtobuf } = part;
+  const { schemaLabel, messageLabel } = SCHEMA_LABELS[name];
+  return html`
+    ${encoding.schema && !decoded && html`<${SampleButton} topic=${topic} of=${part} />`}
+    <div class="fields">
+      <${Field} label=${schemaLabel} placeholder="no encoding" ...${field('schema')} value=${schemaText} />
+      ${mayBeProtobuf && html`<${Field} label=${messageLabel} placeholder="first in the schema" ...${field('message')} />`}
+    </div>
+    ${selected && html`<p class="quiet">${selected.subject}, version ${selected.version} · ${TYPES[selected.schemaType]} · schema ID ${selected.id}</p>`}`;
+}
+
+/** A record stays in its partition only while its key is unchanged, unless the user enters a partition. */
 export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
-  const decoded = record.decoded?.value?.json && !record.decoded.value.cut ? record.decoded.value : undefined;
-  const [json] = useState(() => decoded && indented(decoded.json));
-  const [key, setKey] = useState(editable(record.key));
-  const [value, setValue] = useState(editable(decoded ? { text: json } : record.value));
+  const keyDraft = useDraft(record, 'key');
+  const valueDraft = useDraft(record, 'value');
+  const { pending, problem, ...latest } = useTopicSchema(topic, keyDraft.usesTopicSchema || valueDraft.usesTopicSchema);
+  const key = resolved(keyDraft, latest.key);
+  const value = resolved(valueDraft, latest.value);
   const [headers, setHeaders] = useState(record.headers.map(header => ({ ...header, value: editable(header.value) })));
-  const { pending, key: latestOfKey, value: latest, problem } = useTopicSchema(topic, record === NEW_RECORD);
-  const [form, field] = useForm({ partition: record.partition ?? '', schema: decoded?.schemaId?.toString(), message: '' });
-  const { partition, schema = latest ? 'latest' : '', keySchema = latestOfKey ? 'latest' : '', message } = form;
-  const selected = schema.trim() === 'latest' && latest;
-  const kept = decoded && edited(value)?.text === json && schema === `${decoded.schemaId}` && !message;
-  const encoding = {
-    'key-schema': keySchema.trim(),
-    ...(!kept && schema.trim() && { schema: schema.trim(), message: message.trim() }),
-  };
+  const [form, field] = useForm({});
+  const partition = form.partition ?? (key.unchanged ? record.partition : undefined) ?? '';
+  const encoding = { 'key-schema': key.encoding.schema, 'key-message': key.encoding.message, ...value.encoding };
   const line = recordLine({
     partition: partition === '' ? undefined : Number(partition),
-    key: edited(key),
-    value: kept ? record.value : edited(value),
+    key: key.sent,
+    value: value.sent,
     headers: headers.map(header => ({ ...header, value: edited(header.value) })),
   });
   const producer = mlog('produce', { input: 'json', ...encoding }, topic);
@@ -126,20 +154,12 @@ export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
 
   return html`
     <${Dialog} title="Produce a record" verb="Produce" run=${run} shell=${shell} disabled=${pending} onClose=${onClose}>
-      <${DataField} label="Key" of=${key} onChange=${setKey} />
-      ${latestOfKey && html`<${Field} label="Encode JSON key with schema (latest or an ID)" placeholder="no encoding" ...${field('keySchema')} value=${keySchema} />`}
-      <${DataField} label="Value" rows=${decoded || latest ? 8 : 5} of=${value} onChange=${setValue} />
-      ${encoding.schema && !decoded && html`
-        <${SampleButton} of=${{ topic, ...encoding }} replaces=${Boolean(value.typed)} onSample=${text => setValue(editable({ text }))} />`}
-      <div class="fields">
-        <${Field} label="Encode JSON with schema (latest or an ID)" placeholder="no encoding" ...${field('schema')} value=${schema} />
-        ${schema && (!selected || selected.schemaType === 'PROTOBUF') && (decoded
-          ? html`<${EditedMessageField} record=${record} changed=${!kept} ...${field('message')} />`
-          : html`<${MessageField} ...${field('message')} />`)}
-      </div>
-      ${selected && html`<p class="quiet">${selected.subject}, version ${selected.version} · ${TYPES[selected.schemaType]} · schema ID ${selected.id}</p>`}
+      <${DataField} label="Key" rows=${key.decoded || latest.key ? 3 : 1} of=${key.data} onChange=${key.setData} />
+      ${(key.data.form !== 'none' || latest.key || key.schemaText) && html`<${SchemaFields} topic=${topic} of=${key} />`}
+      <${DataField} label="Value" rows=${value.decoded || latest.value ? 8 : 5} of=${value.data} onChange=${value.setData} />
+      <${SchemaFields} topic=${topic} of=${value} />
       ${problem && html`<p class="finding warning">The topic's schema could not be looked up: ${problem.message}</p>`}
       <${Headers} of=${headers} onChange=${setHeaders} />
-      <${Field} label="Partition" type="number" min="0" placeholder="automatic" ...${field('partition')} />
+      <${Field} label="Partition" type="number" min="0" placeholder="automatic" ...${field('partition')} value=${partition} />
     <//>`;
 }
