@@ -25,7 +25,6 @@
     <module>server/records</module>
     <module>server/storage</module>
     <module>server/core</module>
-    <module>server/metrics</module>
     <module>server/services</module>
     <module>server/partitions</module>
     <module>server/s3</module>
@@ -39,7 +38,7 @@
     <module>server/rpc</module>
     <module>server/cluster</module>
     <module>api/client</module>
-    <module>tools/frontend</module>
+    <module>tools/admin</module>
     <module>tools/console</module>
     <module>tools/rest</module>
     <module>server/config</module>
@@ -292,11 +291,10 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mlog</groupId><artifactId>mlog-frontend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-rest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-codegen</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mlog</groupId><artifactId>mlog-metrics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-partitions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-inspection</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-formats</artifactId><version>${project.version}</version></dependency>
@@ -529,7 +527,8 @@
         <!-- Nothing is run, so neither the broker of mlog-test nor the jars of the client tests are needed. -->
         <exec.skip>true</exec.skip>
         <mdep.skip>true</mdep.skip>
-        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
+        <!-- InvalidBlockTag rejects the standard tag @hidden. -->
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:InlineMeSuggester:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineFormatString:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
         <!-- The new test files as patterns for Maven, and the others as a regular expression. -->
         <check.newTests>none</check.newTests>
         <check.oldTests>none</check.oldTests>

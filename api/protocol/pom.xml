@@ -12,6 +12,8 @@
   <description>Frames and the messages of the JSON RPC, shared by server and client</description>
   <properties>
     <mlog.internal>false</mlog.internal>
+    <!-- Packages for mlog's own modules, which the Javadoc omits. -->
+    <excludePackageNames>io.mlog.protocol.oauth,io.mlog.protocol.text,io.mlog.protocol.tls</excludePackageNames>
   </properties>
   <dependencies>
     <dependency>

@@ -53,10 +53,6 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-metrics</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
       <artifactId>mlog-partitions</artifactId>
     </dependency>
     <dependency>

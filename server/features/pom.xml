@@ -29,10 +29,6 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-metrics</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
       <artifactId>mlog-services</artifactId>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-services</artifactId>
   <name>mlog services</name>
-  <description>The interfaces and values through which handlers and features use a broker, with its executors and its memory budget</description>
+  <description>The interfaces and values through which handlers and features use a broker, with its executors, its metrics and its memory budget</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -24,8 +24,16 @@
       <artifactId>mlog-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-metrics</artifactId>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>
@@ -39,6 +47,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>

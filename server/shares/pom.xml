@@ -36,10 +36,6 @@
       <artifactId>mlog-kafka</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-metrics</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-share-coordinator</artifactId>
       <version>${kafka.version}</version>

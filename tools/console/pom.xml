@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-frontend</artifactId>
+      <artifactId>mlog-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.jr</groupId>

@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-frontend</artifactId>
+      <artifactId>mlog-admin</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

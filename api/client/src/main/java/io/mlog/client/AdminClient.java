@@ -349,7 +349,7 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * Describes a group's members and committed offsets, and the high watermarks of its partitions.
-     * A share group has no committed offsets; {@link Inspector#lag} returns its deliveries.
+     * A share group has no committed offsets.
      *
      * @throws io.mlog.model.MlogException GROUP_ID_NOT_FOUND if the group does not exist
      */
@@ -588,9 +588,13 @@ public final class AdminClient implements AutoCloseable {
         change(new AlterQuota.Request(entity, set, remove));
     }
 
-    /** Returns an {@link Inspector} for searching records, measuring lag and listing problems. */
-    public Inspector inspect() {
-        return new Inspector(caller);
+    /**
+     * Returns this client's connections.
+     *
+     * @hidden
+     */
+    public ClusterCaller caller() {
+        return caller;
     }
 
     /** Returns access to single produce and fetch requests. */
@@ -615,8 +619,7 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * Sets a group's committed offsets or a share group's start offsets, up to {@value
-     * SetOffsets#MAX_OFFSETS} per request, and returns the previous offsets. Use {@link SeekPlan}
-     * to look up offsets by time or position.
+     * SetOffsets#MAX_OFFSETS} per request, and returns the previous offsets.
      *
      * @throws io.mlog.model.MlogException NON_EMPTY_GROUP if the group has members
      */
@@ -632,23 +635,6 @@ public final class AdminClient implements AutoCloseable {
                             .before());
         }
         return before;
-    }
-
-    /**
-     * Explains the state of a topic, as {@code mlog why topic} does. Queries the partition leaders.
-     */
-    public List<String> whyTopic(String topic) {
-        return new WhyQueries(caller).topic(topic);
-    }
-
-    /** Explains the state of a partition, as {@code mlog why partition} does. */
-    public List<String> whyPartition(TopicPartition partition) {
-        return new WhyQueries(caller).partition(partition);
-    }
-
-    /** Explains the state of a group, as {@code mlog why group} does. */
-    public List<String> whyGroup(String group) {
-        return new WhyQueries(caller).group(describeGroup(group));
     }
 
     /** Describes the brokers of the cluster. */

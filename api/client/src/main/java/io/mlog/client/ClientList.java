@@ -45,7 +45,7 @@ public record ClientList(List<Client> clients, List<String> unknownBrokers, int 
         return gaps;
     }
 
-    static ClientList of(LiveNodes nodes, ListClients.Request request) {
+    public static ClientList of(LiveNodes nodes, ListClients.Request request) {
         var responses = nodes.ask(request);
         Map<List<String>, Client> merged = new HashMap<>();
         responses.values().stream()

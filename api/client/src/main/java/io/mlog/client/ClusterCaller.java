@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the node that can answer it, and retries until the request's deadline. May be called from any
  * thread; futures complete on the event loop, which must not be blocked.
  */
-final class ClusterCaller implements AutoCloseable {
+public final class ClusterCaller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCaller.class);
 
     private final MultiThreadIoEventLoopGroup group;
@@ -67,7 +67,7 @@ final class ClusterCaller implements AutoCloseable {
         this(threadName, config, clock, random, UnaryOperator.identity(), bytes -> {});
     }
 
-    ClusterCaller(
+    public ClusterCaller(
             String threadName,
             ConnectionConfig config,
             LongSupplier clock,
@@ -91,7 +91,7 @@ final class ClusterCaller implements AutoCloseable {
         return loop;
     }
 
-    LongSupplier clock() {
+    public LongSupplier clock() {
         return clock;
     }
 
@@ -138,7 +138,7 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** The deadline of a request that starts now. */
-    Deadline requestDeadline() {
+    public Deadline requestDeadline() {
         return Deadline.in(config.requestTimeout().toMillis(), clock);
     }
 
@@ -152,7 +152,7 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** Sends the request to any node. */
-    <R extends RpcResponse> CompletableFuture<R> any(
+    public <R extends RpcResponse> CompletableFuture<R> any(
             RpcRequest<R> request, RetryPolicy retryPolicy, Deadline deadline) {
         return start(new RetryingCall<>(this, request, new Route.Any(), retryPolicy, deadline));
     }
@@ -165,12 +165,12 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** Sends the request to the leader of a partition. */
-    <R extends RpcResponse> CompletableFuture<R> leader(
+    public <R extends RpcResponse> CompletableFuture<R> leader(
             TopicPartition partition, RpcRequest<R> request, Deadline deadline) {
         return leader(partition, request, RetryPolicy.ALWAYS, deadline);
     }
 
-    <R extends RpcResponse> CompletableFuture<R> leader(
+    public <R extends RpcResponse> CompletableFuture<R> leader(
             TopicPartition partition,
             RpcRequest<R> request,
             RetryPolicy retryPolicy,
@@ -189,7 +189,7 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** Sends the request to the coordinator of a group. */
-    <R extends RpcResponse> CompletableFuture<R> coordinator(
+    public <R extends RpcResponse> CompletableFuture<R> coordinator(
             String group, RpcRequest<R> request, Deadline deadline) {
         return start(
                 new RetryingCall<>(
@@ -197,7 +197,7 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** Describes a topic, and remembers the leaders of its partitions. */
-    CompletableFuture<DescribeTopic.Response> topic(
+    public CompletableFuture<DescribeTopic.Response> topic(
             String topic, boolean autoCreate, Deadline deadline) {
         return onLoop(() ->
                 any(new DescribeTopic.Request(topic, autoCreate), RetryPolicy.ALWAYS, deadline)
@@ -205,7 +205,8 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** One attempt at one node; on the event loop. */
-    CompletableFuture<RpcResponse> once(HostPort address, RpcRequest<?> request, long timeoutMs) {
+    public CompletableFuture<RpcResponse> once(
+            HostPort address, RpcRequest<?> request, long timeoutMs) {
         return pool.connection(routes.apply(address))
                 .thenCompose(connection -> connection.call(request, timeoutMs));
     }
@@ -222,7 +223,7 @@ final class ClusterCaller implements AutoCloseable {
      * @throws MlogException with which the request failed
      * @throws IllegalStateException on the event loop's own thread, which would wait for itself
      */
-    <T> T await(CompletableFuture<T> result) {
+    public <T> T await(CompletableFuture<T> result) {
         if (loop.inEventLoop()) {
             throw new IllegalStateException(
                     "a blocking call on the client's I/O thread would deadlock: do not call blocking methods from a callback");
@@ -258,7 +259,7 @@ final class ClusterCaller implements AutoCloseable {
     }
 
     /** Runs a task on the event loop, and returns its result to other threads. */
-    <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> task) {
+    public <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> task) {
         if (loop.inEventLoop()) {
             return task.get();
         }

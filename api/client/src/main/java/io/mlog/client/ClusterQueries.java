@@ -26,12 +26,12 @@ import java.util.stream.Stream;
  * progress of their followers. A node that does not answer within {@value #NODE_MS} ms is left out.
  * Holds no state; any thread.
  */
-final class ClusterQueries {
-    static final long NODE_MS = 2000;
+public final class ClusterQueries {
+    public static final long NODE_MS = 2000;
 
     private final ClusterCaller caller;
 
-    ClusterQueries(ClusterCaller caller) {
+    public ClusterQueries(ClusterCaller caller) {
         this.caller = caller;
     }
 
@@ -41,7 +41,7 @@ final class ClusterQueries {
     }
 
     /** A topic; a partition has a log only if its leader answers. */
-    CompletableFuture<DescribeTopic.Response> topicAsLed(String topic) {
+    public CompletableFuture<DescribeTopic.Response> topicAsLed(String topic) {
         return topic(
                 topic,
                 partition ->
@@ -103,7 +103,7 @@ final class ClusterQueries {
      * The cluster; for each node its lag behind the leaders that answer, and its problems if it
      * answers itself.
      */
-    CompletableFuture<DescribeCluster.Response> cluster() {
+    public CompletableFuture<DescribeCluster.Response> cluster() {
         DescribeCluster.Request request = new DescribeCluster.Request();
         return caller.any(request, RetryPolicy.ALWAYS, caller.requestDeadline())
                 .thenCompose(first ->

@@ -8,18 +8,18 @@ import java.util.function.LongSupplier;
  * @param clock monotonic nanoseconds
  * @param allowedMs total time at the beginning, for messages
  */
-record Deadline(LongSupplier clock, long atNanos, long allowedMs) {
-    static Deadline in(long ms, LongSupplier clock) {
+public record Deadline(LongSupplier clock, long atNanos, long allowedMs) {
+    public static Deadline in(long ms, LongSupplier clock) {
         return new Deadline(clock, clock.getAsLong() + ms * 1_000_000, ms);
     }
 
     /** The remaining time, rounded up; 0 when the deadline has passed. */
-    long remainingMs() {
+    public long remainingMs() {
         long nanos = atNanos - clock.getAsLong();
         return nanos <= 0 ? 0 : (nanos + 999_999) / 1_000_000;
     }
 
-    boolean hasPassed() {
+    public boolean hasPassed() {
         return remainingMs() == 0;
     }
 }

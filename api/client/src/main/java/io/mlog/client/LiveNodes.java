@@ -23,19 +23,19 @@ import java.util.function.Function;
  * answers for those that it leads, which spares looking up thousands of leaders. Blocks; any
  * thread.
  */
-final class LiveNodes {
+public final class LiveNodes {
     private static final long NODE_MS = 15_000;
 
     private final ClusterCaller caller;
     private final List<DescribeCluster.Node> nodes;
     private final long limitMs;
 
-    LiveNodes(ClusterCaller caller) {
+    public LiveNodes(ClusterCaller caller) {
         this(caller, Limits.LONGEST.toMillis());
     }
 
     /** Gives each broker at most {@code limitMs} for a request, including the time to connect. */
-    LiveNodes(ClusterCaller caller, long limitMs) {
+    public LiveNodes(ClusterCaller caller, long limitMs) {
         this.limitMs = limitMs;
         this.caller = caller;
         this.nodes =
@@ -48,11 +48,11 @@ final class LiveNodes {
     }
 
     /** All nodes of the cluster, those that have failed too. */
-    List<DescribeCluster.Node> members() {
+    public List<DescribeCluster.Node> members() {
         return nodes;
     }
 
-    DescribeCluster.Node member(String id) {
+    public DescribeCluster.Node member(String id) {
         return nodes.stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()
@@ -72,18 +72,18 @@ final class LiveNodes {
      *
      * @throws MlogException when none does, with a refusal if there was one
      */
-    <R extends RpcResponse> Map<DescribeCluster.Node, R> ask(RpcRequest<R> request) {
+    public <R extends RpcResponse> Map<DescribeCluster.Node, R> ask(RpcRequest<R> request) {
         return collect(node -> send(node, request));
     }
 
     /** Whether a broker has rejected a request that it does not know. */
-    static boolean isTooOld(Throwable failure) {
+    public static boolean isTooOld(Throwable failure) {
         return MlogException.causeOf(failure) instanceof MlogException error
                 && error.code() == ErrorCode.UNKNOWN_TYPE;
     }
 
     /** As {@link #ask(RpcRequest)}, for a query of several steps. */
-    <R> Map<DescribeCluster.Node, R> collect(
+    public <R> Map<DescribeCluster.Node, R> collect(
             Function<DescribeCluster.Node, CompletableFuture<R>> query) {
         Map<DescribeCluster.Node, CompletableFuture<R>> asked = new LinkedHashMap<>();
         nodes.stream()
@@ -109,7 +109,7 @@ final class LiveNodes {
      * Whether the client has a permission. Unlike a denied request, this leaves no audit line. An
      * older broker cannot tell, and counts as a yes.
      */
-    boolean may(Operation operation, ResourceType type, String name) {
+    public boolean may(Operation operation, ResourceType type, String name) {
         var request =
                 new ExplainAccess.Request(
                         Optional.empty(), List.of(), Optional.empty(), operation, type, name);
@@ -126,11 +126,11 @@ final class LiveNodes {
         }
     }
 
-    <R extends RpcResponse> R ask(DescribeCluster.Node node, RpcRequest<R> request) {
+    public <R extends RpcResponse> R ask(DescribeCluster.Node node, RpcRequest<R> request) {
         return caller.await(send(node, request));
     }
 
-    <R extends RpcResponse> CompletableFuture<R> send(
+    public <R extends RpcResponse> CompletableFuture<R> send(
             DescribeCluster.Node node, RpcRequest<R> request) {
         long timeoutMs =
                 Math.min(
@@ -148,7 +148,7 @@ final class LiveNodes {
     }
 
     /** Turns every failure of an attempt into an {@link MlogException}. */
-    static <R extends RpcResponse> CompletableFuture<R> checked(
+    public static <R extends RpcResponse> CompletableFuture<R> checked(
             String name,
             HostPort address,
             RpcRequest<R> request,

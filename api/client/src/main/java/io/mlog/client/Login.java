@@ -64,7 +64,7 @@ public final class Login {
     /** Authenticates with SCRAM-SHA-256. */
     public static Login scram(String user, String password) {
         checkText("password", password);
-        return scram(ScramMechanism.SHA_256, user, unused -> password);
+        return scram(ScramMechanism.SHA_256, user, _ -> password);
     }
 
     /**

@@ -211,8 +211,4 @@ public final class Records {
                 new ShareAcknowledge.Request(group, holderId, List.of(acknowledgements)),
                 caller.requestDeadline());
     }
-
-    ClusterCaller caller() {
-        return caller;
-    }
 }

@@ -1,7 +1,7 @@
 package io.mlog.client;
 
 /** When a request may be sent again after an attempt that got no reply. */
-enum RetryPolicy {
+public enum RetryPolicy {
     /** Always: a repetition has no further effect. */
     ALWAYS,
     /** Only when the node cannot have received it. */

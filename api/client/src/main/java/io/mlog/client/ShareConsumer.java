@@ -63,7 +63,7 @@ public final class ShareConsumer implements AutoCloseable {
 
     private ShareConsumer(AdminClient client, String group, Subscription subscription) {
         this.client = client;
-        this.caller = client.records().caller();
+        this.caller = client.caller();
         this.group = group;
         this.member = new ShareMember(group, subscription);
     }

@@ -101,7 +101,7 @@ public final class ShareMember {
      * @return the time until the next heartbeat is due
      */
     public CompletableFuture<Duration> heartbeat(AdminClient client) {
-        ClusterCaller caller = client.records().caller();
+        ClusterCaller caller = client.caller();
         return beat(caller, epoch)
                 .exceptionallyCompose(failure ->
                         !left && isRemoved(failure)
@@ -180,7 +180,7 @@ public final class ShareMember {
      */
     public void leave(AdminClient client) {
         left = true;
-        ClusterCaller caller = client.records().caller();
+        ClusterCaller caller = client.caller();
         ShareGroupHeartbeat.Request request =
                 new ShareGroupHeartbeat.Request(
                         group, memberId, GroupHeartbeat.LEAVE, Optional.empty());
@@ -207,7 +207,7 @@ public final class ShareMember {
             OptionalInt maxResponseBytes,
             Duration maxWait) {
         Limits.atLeast("maxRecords", maxRecords, 1);
-        Round round = new Round(client.records().caller(), holderId, maxRecords, maxResponseBytes);
+        Round round = new Round(client.caller(), holderId, maxRecords, maxResponseBytes);
         List<Map.Entry<Optional<HostPort>, List<TopicPartition>>> order =
                 List.copyOf(byLeader(client).entrySet());
         int waitMs = (int) Math.min(maxWait.toMillis(), Limits.LONGEST.toMillis());
@@ -232,7 +232,7 @@ public final class ShareMember {
     private Map<Optional<HostPort>, List<TopicPartition>> byLeader(AdminClient client) {
         Leaders known = leaders;
         if (known == null || System.nanoTime() - known.atNanos > LEADERS_MAX_AGE_NANOS) {
-            known = findLeaders(client.records().caller());
+            known = findLeaders(client.caller());
             leaders = known;
         }
         int count = known.addresses.size();

@@ -78,7 +78,7 @@ public final class ShareStart {
             set(client, group, EARLIEST);
         }
         Set<HostPort> checked = new HashSet<>();
-        ClusterCaller caller = client.records().caller();
+        ClusterCaller caller = client.caller();
         for (DescribeTopic.Response topic : caller.await(subscription.describe(caller, topics))) {
             for (DescribeTopic.Partition each : topic.partitions()) {
                 if (each.leaderAddr().filter(checked::add).isPresent()) {
@@ -104,7 +104,7 @@ public final class ShareStart {
         if (offsets(client, group).stream().anyMatch(each -> each.topic().equals(topic))) {
             return;
         }
-        ClusterCaller caller = client.records().caller();
+        ClusterCaller caller = client.caller();
         try {
             for (List<PartitionOffset> some : Chunks.of(starts, SetOffsets.MAX_OFFSETS)) {
                 caller.await(
@@ -171,8 +171,8 @@ public final class ShareStart {
     }
 
     /** The partitions that the group has subscribed to; none if the group does not exist. */
-    static List<DescribeShareOffsets.StartOffset> offsets(AdminClient client, String group) {
-        ClusterCaller caller = client.records().caller();
+    public static List<DescribeShareOffsets.StartOffset> offsets(AdminClient client, String group) {
+        ClusterCaller caller = client.caller();
         try {
             return caller.await(
                             caller.coordinator(

@@ -59,7 +59,7 @@ public final class Subscription {
 
     /** Returns the subscribed topics. For a pattern, it blocks to list the existing topics. */
     public List<String> topics(AdminClient client) {
-        ClusterCaller caller = client.records().caller();
+        ClusterCaller caller = client.caller();
         return caller.await(resolve(caller));
     }
 

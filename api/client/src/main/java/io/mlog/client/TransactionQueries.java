@@ -25,13 +25,13 @@ import java.util.TreeSet;
  * Joins what coordinators and the leaders of partitions know about transactions. Holds no state;
  * any thread but the event loop's, since it blocks.
  */
-final class TransactionQueries {
+public final class TransactionQueries {
     private static final String STATE_TOPIC = InternalTopics.TRANSACTION_STATE;
 
     private final ClusterCaller caller;
     private final ClusterQueries cluster;
 
-    TransactionQueries(ClusterCaller caller) {
+    public TransactionQueries(ClusterCaller caller) {
         this.caller = caller;
         this.cluster = new ClusterQueries(caller);
     }
@@ -101,7 +101,7 @@ final class TransactionQueries {
      * The open transactions of a topic as its leaders have just described it. One that no
      * coordinator knows may have ended since, so it counts only when its leader tells of it again.
      */
-    List<HoldingTransaction> holding(DescribeTopic.Response topic) {
+    public List<HoldingTransaction> holding(DescribeTopic.Response topic) {
         if (topic.partitions().stream().allMatch(each -> open(each).isEmpty())) {
             return List.of();
         }

@@ -4,8 +4,10 @@ import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.client.FakeBroker.Verdict;
 import io.mlog.fixtures.ManualClock;
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.fixtures.rpc.FakeBroker.Verdict;
+import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

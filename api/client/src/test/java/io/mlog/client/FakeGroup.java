@@ -1,6 +1,7 @@
 package io.mlog.client;
 
-import io.mlog.client.FakeBroker.Verdict;
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.fixtures.rpc.FakeBroker.Verdict;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CommitOffset;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;

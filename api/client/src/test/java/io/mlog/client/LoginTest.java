@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.ScramMechanism;
 import io.mlog.model.TopicPartition;

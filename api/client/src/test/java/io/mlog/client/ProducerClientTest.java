@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.mlog.client.FakeBroker.Verdict;
 import io.mlog.fixtures.ManualClock;
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.fixtures.rpc.FakeBroker.Verdict;
+import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.KeyHash;

@@ -2,6 +2,8 @@ package io.mlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.Bytes;

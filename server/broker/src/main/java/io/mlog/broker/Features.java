@@ -1,11 +1,11 @@
 package io.mlog.broker;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.metrics.Metrics;
 import io.mlog.services.Feature;
 import io.mlog.services.Feature.Phase;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.http.HttpRoutes;
+import io.mlog.services.metrics.Metrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,8 +1,8 @@
 package io.mlog.broker;
 
 import io.mlog.kafka.KafkaApi;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 
 /**
  * Figures of the fetches by Kafka clients: bytes read from followers, and fetch sessions. Any

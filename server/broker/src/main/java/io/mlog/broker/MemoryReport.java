@@ -1,10 +1,10 @@
 package io.mlog.broker;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.services.cluster.Health;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleSupplier;

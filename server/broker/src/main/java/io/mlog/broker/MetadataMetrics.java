@@ -6,8 +6,8 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicChange;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
-import io.mlog.metrics.Samples;
 import io.mlog.services.Feature;
+import io.mlog.services.metrics.Samples;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.Samples;
 import io.mlog.services.Feature;
+import io.mlog.services.metrics.Metrics;
+import io.mlog.services.metrics.Samples;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

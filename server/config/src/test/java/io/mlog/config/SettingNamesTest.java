@@ -26,7 +26,7 @@ final class SettingNamesTest {
     void noMessageSpellsASettingWithDots() throws IOException {
         Path root = Path.of(Objects.requireNonNull(System.getProperty("mlog.root")));
         List<String> found = new ArrayList<>();
-        for (String module : List.of("broker", "inspection", "metrics", "partitions", "rpc")) {
+        for (String module : List.of("broker", "inspection", "partitions", "rpc", "services")) {
             try (Stream<Path> files =
                     Files.walk(root.resolve("server/" + module + "/src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -1,9 +1,9 @@
 package io.mlog.partitions;
 
 import io.mlog.core.replication.FollowerStatus;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 
 /**
  * Figures of the partitions that this broker leads: in-sync replicas, and the lag of followers. Any

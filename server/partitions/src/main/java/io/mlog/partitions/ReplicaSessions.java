@@ -2,10 +2,10 @@ package io.mlog.partitions;
 
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.replication.ReplicaFetchCommand;
 import io.mlog.services.replication.ReplicaFetched;

@@ -3,11 +3,11 @@ package io.mlog.partitions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.metrics.Metrics;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.records.BatchHeader;
+import io.mlog.services.metrics.Metrics;
 import io.mlog.storage.inspect.FileDump;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.mlog.rpc;
 
 import io.mlog.core.access.AccessImage;
-import io.mlog.metrics.RequestStats;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -20,6 +19,7 @@ import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.ShareFetch;
 import io.mlog.services.groups.GroupCaller;
+import io.mlog.services.metrics.RequestStats;
 import io.mlog.services.security.Caller;
 import io.mlog.services.security.Login;
 import java.io.IOException;

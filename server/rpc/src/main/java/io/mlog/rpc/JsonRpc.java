@@ -1,9 +1,6 @@
 package io.mlog.rpc;
 
 import io.mlog.inspection.Inspections;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.RequestMetrics;
-import io.mlog.metrics.Samples;
 import io.mlog.protocol.AcceptCorruption;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.Bytes;
@@ -15,6 +12,9 @@ import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.ScrubReplicas;
 import io.mlog.services.Services;
 import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.RequestMetrics;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.security.Login;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;

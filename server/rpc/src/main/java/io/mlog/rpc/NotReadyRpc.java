@@ -1,10 +1,10 @@
 package io.mlog.rpc;
 
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.DescribeDiagnostics;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.RpcRequest;
+import io.mlog.services.metrics.RequestMetrics;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.mlog.rpc;
 
-import io.mlog.metrics.RequestMetrics;
-import io.mlog.metrics.RequestStats;
+import io.mlog.services.metrics.RequestMetrics;
+import io.mlog.services.metrics.RequestStats;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

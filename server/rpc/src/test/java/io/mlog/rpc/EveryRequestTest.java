@@ -3,9 +3,9 @@ package io.mlog.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Unused;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.protocol.RequestType;
 import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.metrics.RequestMetrics;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 

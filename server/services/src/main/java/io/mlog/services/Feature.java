@@ -1,10 +1,10 @@
 package io.mlog.services;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.http.HttpRoutes;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.List;
 
 /**

@@ -2,8 +2,8 @@ package io.mlog.transactions;
 
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionState;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 

@@ -37,15 +37,7 @@ final class MutatedProduct {
 
     /** No module in this list depends on a later one. */
     private static final List<String> MODULES =
-            List.of(
-                    "model",
-                    "records",
-                    "metrics",
-                    "storage",
-                    "core",
-                    "services",
-                    "partitions",
-                    "tiering");
+            List.of("model", "records", "storage", "core", "services", "partitions", "tiering");
 
     private final ClassLoader classes;
 

@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
@@ -235,7 +236,8 @@ final class ApplyFilesTest {
             mlog(fresh, "config --set schema-registry=off").ok();
             there.createTopic("_schemas");
             mlog(fresh, "config --set schema-registry=auto").ok();
-            Remedy fix = there.inspect().diagnoses("_schemas").getFirst().remedies().getFirst();
+            Remedy fix =
+                    new Inspector(there).diagnoses("_schemas").getFirst().remedies().getFirst();
             assertThat(mlog(fresh, "why cluster").ok().out())
                     .contains("No schema can be registered");
             mlog(fresh, String.join(" ", fix.arguments())).ok();

@@ -3,8 +3,9 @@ package io.mlog.systemtests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.SearchProgress;
 import io.mlog.client.AdminClient;
-import io.mlog.client.SearchProgress;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;
@@ -47,9 +48,9 @@ class SearchTest {
         List<FetchedRecord> found = new ArrayList<>();
         try (AdminClient admin = AdminClient.connect(broker.address())) {
             SearchProgress search =
-                    admin.inspect().search("searched", OptionalInt.empty(), RecordFilter.ALL);
+                    new Inspector(admin).search("searched", OptionalInt.empty(), RecordFilter.ALL);
             while (!search.done()) {
-                search = admin.inspect().searchOn(search, RECORDS, OptionalInt.empty());
+                search = new Inspector(admin).searchOn(search, RECORDS, OptionalInt.empty());
                 search.matches().forEach(match -> found.add(match.record()));
             }
         }

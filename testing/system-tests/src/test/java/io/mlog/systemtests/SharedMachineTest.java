@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
@@ -22,8 +23,8 @@ final class SharedMachineTest {
             }
             cluster.start();
             try (AdminClient admin = AdminClient.connect(cluster.node(1).address())) {
-                Await.eventually(
-                        () -> !shared(admin).isEmpty() && !admin.inspect().survey().isPartial());
+                Await.eventually(() ->
+                        !shared(admin).isEmpty() && !new Inspector(admin).survey().isPartial());
 
                 assertThat(shared(admin))
                         .singleElement()
@@ -35,8 +36,9 @@ final class SharedMachineTest {
     }
 
     private static List<Finding> shared(AdminClient admin) {
-        return admin.inspect().survey().findings().stream()
-                .filter(each -> each.cause().equals("SHARED_MACHINE"))
-                .toList();
+        return new Inspector(admin)
+                .survey().findings().stream()
+                        .filter(each -> each.cause().equals("SHARED_MACHINE"))
+                        .toList();
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicId;
@@ -104,7 +105,7 @@ final class UndeleteRepairTest {
         assertThat(undelete(topic).notes()).singleElement().asString().contains("spared until 20");
 
         cluster.awaitConverged();
-        assertThat(admin.inspect().findings("spared"))
+        assertThat(new Inspector(admin).findings("spared"))
                 .filteredOn(finding -> finding.cause().equals("RETENTION_GRACE"))
                 .singleElement()
                 .matches(finding -> finding.sentence().contains("spared until 20"));
@@ -124,7 +125,7 @@ final class UndeleteRepairTest {
                 LIMIT,
                 "a survey that finishes in time",
                 () ->
-                        catchThrowable(() -> admin.inspect().findings("gone"))
+                        catchThrowable(() -> new Inspector(admin).findings("gone"))
                                 .getMessage()
                                 .contains("No record can be brought back"));
     }

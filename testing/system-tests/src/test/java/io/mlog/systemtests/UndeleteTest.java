@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.DeletedTopics;
 import io.mlog.fixtures.Await;
@@ -113,7 +114,7 @@ final class UndeleteTest {
             recreated = produce("orders", 1, 3);
             assertThat(recreated).map(Stored::offset).containsExactly(0L, 1L, 2L);
             String advice = mlog("why", "cluster").ok().out();
-            assertThat(admin.inspect().findings("orders"))
+            assertThat(new Inspector(admin).findings("orders"))
                     .filteredOn(finding -> finding.cause().equals("DATA_KEPT"))
                     .singleElement()
                     .matches(finding -> finding.level().equals("note"));

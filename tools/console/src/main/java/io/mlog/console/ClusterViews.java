@@ -1,8 +1,8 @@
 package io.mlog.console;
 
-import io.mlog.client.Examination;
-import io.mlog.client.LagEstimate;
-import io.mlog.client.Survey;
+import io.mlog.admin.Examination;
+import io.mlog.admin.LagEstimate;
+import io.mlog.admin.Survey;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;

@@ -1,7 +1,8 @@
 package io.mlog.console;
 
+import io.mlog.admin.ClientPool;
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
@@ -245,7 +246,7 @@ public final class Console implements Pages, AutoCloseable {
                             try (AdminClient admin =
                                     clients.connectAsBroker(
                                             Frame.DEFAULT_MAX_BYTES, account::receive)) {
-                                return GroupFindingCounts.of(admin.inspect());
+                                return GroupFindingCounts.of(new Inspector(admin));
                             }
                         }),
                 threads);

@@ -1,9 +1,9 @@
 package io.mlog.console;
 
-import io.mlog.client.Inspector;
-import io.mlog.client.LagEstimate;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.LagEstimate;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
 import io.mlog.services.groups.GroupListing;

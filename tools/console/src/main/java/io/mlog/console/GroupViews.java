@@ -4,13 +4,13 @@ import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;
 import static java.util.Comparator.comparingLong;
 
-import io.mlog.client.LagEstimate;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.SeekPlan;
+import io.mlog.admin.LagEstimate;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.SeekPlan;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.client.StartAt;
-import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;

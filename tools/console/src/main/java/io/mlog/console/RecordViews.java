@@ -1,7 +1,7 @@
 package io.mlog.console;
 
-import io.mlog.client.SearchProgress;
-import io.mlog.client.Volume;
+import io.mlog.admin.SearchProgress;
+import io.mlog.admin.Volume;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;

@@ -1,6 +1,6 @@
 package io.mlog.console;
 
-import io.mlog.client.Replay;
+import io.mlog.admin.Replay;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;

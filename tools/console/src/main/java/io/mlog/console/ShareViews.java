@@ -3,8 +3,8 @@ package io.mlog.console;
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
 
-import io.mlog.client.why.GroupLag;
-import io.mlog.client.why.ShareProgress;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeDeliveries.Unfinished;

@@ -5,8 +5,8 @@ import static java.util.Comparator.comparingDouble;
 import static java.util.Comparator.comparingInt;
 import static java.util.Comparator.comparingLong;
 
-import io.mlog.client.LagEstimate;
-import io.mlog.client.why.GroupLag;
+import io.mlog.admin.LagEstimate;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;

@@ -1,10 +1,10 @@
 package io.mlog.console;
 
+import io.mlog.admin.ClientPool;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.TopicRates;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Inspector;
-import io.mlog.client.TopicRates;
-import io.mlog.client.why.GroupLag;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.services.http.Pages;
@@ -52,7 +52,7 @@ final class Visit {
     }
 
     Inspector inspect() {
-        return admin.inspect();
+        return new Inspector(admin);
     }
 
     /** The address of the broker that serves the console, as clients are told. */

@@ -1,8 +1,8 @@
 package io.mlog.console;
 
+import io.mlog.admin.ClientPool;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.client.AdminClient;
-import io.mlog.client.why.GroupLag;
-import io.mlog.frontend.ClientPool;
 import io.mlog.protocol.Frame;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.mlog.rest;
 
+import io.mlog.admin.ClientPool;
 import io.mlog.client.AdminClient;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.http.HttpSender;

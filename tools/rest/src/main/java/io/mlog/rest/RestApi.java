@@ -2,7 +2,7 @@ package io.mlog.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.frontend.ClientPool;
+import io.mlog.admin.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;

@@ -3,11 +3,11 @@ package io.mlog.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.ClientPool;
 import io.mlog.console.Console;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.HostPort;
 import io.mlog.model.ResourceType;
 import io.mlog.services.http.Frontends;

@@ -3,12 +3,12 @@ package io.mlog.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.admin.ClientPool;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.Acks;
 import io.mlog.model.HostPort;
 import io.mlog.model.StickyPartitioner;

@@ -1,7 +1,4 @@
-/**
- * Explains the present state of topics, partitions and groups in sentences, from the data that the
- * brokers return. Pure: no clock, no network. {@link io.mlog.client.AdminClient} collects the data.
- */
+/** The state of a group or a transaction, combined from the responses of several brokers. */
 @NullMarked
 package io.mlog.client.why;
 

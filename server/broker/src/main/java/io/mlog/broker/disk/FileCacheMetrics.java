@@ -1,7 +1,7 @@
 package io.mlog.broker.disk;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import io.mlog.storage.file.FileCache;
 
 /** The metrics of the cache of open segment files. Any thread. */

@@ -1,11 +1,11 @@
 package io.mlog.broker.disk;
 
 import io.mlog.features.FeatureContext;
-import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
 import io.mlog.services.Feature;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.runtime.Workers;
 import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.storage.file.AppendBuffer;

@@ -2,11 +2,11 @@ package io.mlog.broker.disk;
 
 import io.mlog.config.CompactionSettings;
 import io.mlog.features.FeatureContext;
-import io.mlog.metrics.Samples;
 import io.mlog.partitions.compaction.CompactionLimits;
 import io.mlog.partitions.compaction.CompactionMetrics;
 import io.mlog.partitions.compaction.Compactor;
 import io.mlog.services.Feature;
+import io.mlog.services.metrics.Samples;
 
 /** Connects a broker's {@link Compactor} to its settings and its metrics. */
 public final class LogCompaction implements Feature {

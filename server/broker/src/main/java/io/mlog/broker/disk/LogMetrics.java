@@ -1,11 +1,11 @@
 package io.mlog.broker.disk;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.records.PartitionStatus;
 
 /** Figures of the logs and of the flusher. Any thread. */

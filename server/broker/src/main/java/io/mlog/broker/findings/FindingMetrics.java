@@ -1,9 +1,9 @@
 package io.mlog.broker.findings;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.protocol.Finding;
 import io.mlog.services.http.Pages.FindingKind;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

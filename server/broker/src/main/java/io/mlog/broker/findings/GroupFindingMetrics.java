@@ -1,12 +1,12 @@
 package io.mlog.broker.findings;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.model.InternalTopics;
 import io.mlog.protocol.Finding;
 import io.mlog.services.Services;
 import io.mlog.services.http.Pages.FindingKind;
 import io.mlog.services.http.Pages.GroupCounts;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.runtime.Timer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

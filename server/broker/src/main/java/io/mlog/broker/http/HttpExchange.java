@@ -2,14 +2,14 @@ package io.mlog.broker.http;
 
 import io.mlog.broker.net.Peers;
 import io.mlog.broker.security.Peer;
-import io.mlog.metrics.RequestMetrics;
-import io.mlog.metrics.RequestStats;
 import io.mlog.services.http.Http;
 import io.mlog.services.http.Http.Response;
 import io.mlog.services.http.HttpRoutes;
 import io.mlog.services.http.HttpSender;
 import io.mlog.services.http.RequestUri;
 import io.mlog.services.memory.UserParts;
+import io.mlog.services.metrics.RequestMetrics;
+import io.mlog.services.metrics.RequestStats;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;

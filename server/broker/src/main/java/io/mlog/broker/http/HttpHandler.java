@@ -1,7 +1,7 @@
 package io.mlog.broker.http;
 
 import io.mlog.broker.net.HttpActivity;
-import io.mlog.metrics.RequestMetrics;
+import io.mlog.services.metrics.RequestMetrics;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;

@@ -1,7 +1,7 @@
 package io.mlog.broker.net;
 
-import io.mlog.metrics.RequestMetrics;
-import io.mlog.metrics.RequestStats;
+import io.mlog.services.metrics.RequestMetrics;
+import io.mlog.services.metrics.RequestStats;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /** Statistics of Kafka requests, found by API key without a lookup by name. */

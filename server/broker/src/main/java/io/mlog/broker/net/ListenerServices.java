@@ -2,10 +2,10 @@ package io.mlog.broker.net;
 
 import io.mlog.broker.net.tls.Certificates;
 import io.mlog.broker.security.Security;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.rpc.JsonService;
 import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.metrics.Metrics;
+import io.mlog.services.metrics.RequestMetrics;
 import java.util.Optional;
 
 /**

@@ -3,8 +3,8 @@ package io.mlog.broker.net;
 import static java.util.Objects.requireNonNull;
 
 import io.mlog.broker.net.frames.FrameBudget;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,8 +1,8 @@
 package io.mlog.broker.replica;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

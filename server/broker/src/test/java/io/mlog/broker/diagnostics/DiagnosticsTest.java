@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
-import io.mlog.metrics.Metrics;
 import io.mlog.protocol.DescribeDiagnostics;
+import io.mlog.services.metrics.Metrics;
 import io.mlog.services.runtime.Workers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.ManualTimer;
-import io.mlog.metrics.Metrics;
 import io.mlog.services.http.Pages.FindingKind;
 import io.mlog.services.http.Pages.GroupCounts;
+import io.mlog.services.metrics.Metrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

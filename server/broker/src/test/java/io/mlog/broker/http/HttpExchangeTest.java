@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.net.HttpActivity;
 import io.mlog.broker.net.Peers;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.services.http.Http;
 import io.mlog.services.http.HttpRoutes;
 import io.mlog.services.http.RecordApi;
 import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.metrics.RequestMetrics;
 import io.mlog.services.schemas.RegistryApi;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.net.sockets.Sockets;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.services.cluster.AdvertisedAddresses;
+import io.mlog.services.metrics.Metrics;
+import io.mlog.services.metrics.RequestMetrics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.mlog.broker.net;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
+import io.mlog.services.metrics.Metrics;
+import io.mlog.services.metrics.RequestMetrics;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

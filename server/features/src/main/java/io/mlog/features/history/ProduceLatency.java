@@ -1,9 +1,9 @@
 package io.mlog.features.history;
 
-import io.mlog.metrics.RequestMetrics;
-import io.mlog.metrics.RequestStats;
-import io.mlog.metrics.Samples;
 import io.mlog.services.cluster.HistoryService.Period;
+import io.mlog.services.metrics.RequestMetrics;
+import io.mlog.services.metrics.RequestStats;
+import io.mlog.services.metrics.Samples;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.mlog.features.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.services.cluster.HistoryService.Period;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
+import io.mlog.services.metrics.RequestMetrics;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package io.mlog.partitions.compaction;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 
 /** Figures of compaction. Any thread. */
 public final class CompactionMetrics implements MetricSource {

@@ -1,7 +1,7 @@
 package io.mlog.services.runtime;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
+import io.mlog.services.metrics.MetricSource;
+import io.mlog.services.metrics.Samples;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.mlog.services.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.metrics.Metrics;
+import io.mlog.services.metrics.Metrics;
 import io.mlog.services.runtime.Workers.OnFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.cluster.FindingReport;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.shares.Acknowledgement;
 import io.mlog.services.shares.AcquiredRecords;

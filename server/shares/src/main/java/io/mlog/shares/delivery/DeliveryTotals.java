@@ -1,9 +1,9 @@
 package io.mlog.shares.delivery;
 
-import io.mlog.metrics.Samples;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
 import io.mlog.services.cluster.FindingReport;
+import io.mlog.services.metrics.Samples;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

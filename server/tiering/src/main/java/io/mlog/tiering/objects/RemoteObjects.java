@@ -1,8 +1,8 @@
 package io.mlog.tiering.objects;
 
 import io.mlog.core.metadata.image.RemoteLog.Version;
-import io.mlog.metrics.Samples;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.services.metrics.Samples;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;

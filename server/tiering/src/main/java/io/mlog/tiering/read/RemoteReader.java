@@ -1,10 +1,10 @@
 package io.mlog.tiering.read;
 
-import io.mlog.metrics.Samples;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.RemoteTier.Range;
 import io.mlog.partitions.RemoteTier.Read;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.metrics.Samples;
 import io.mlog.services.runtime.Timer;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;

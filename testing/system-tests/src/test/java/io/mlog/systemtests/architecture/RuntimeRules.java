@@ -54,7 +54,7 @@ final class RuntimeRules {
         "io.mlog.s3.."
     };
 
-    private static final String FACTORIES = "io\\.mlog\\.services\\.runtime\\.(Virtual)?Workers";
+    private static final String FACTORIES = "io\\.mlog\\.services\\.runtime\\.Workers";
 
     /** Lists the exceptions, so that it applies to every new package. */
     static final ArchRule FEATURES_USE_THE_RUNTIME =

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.chaos;
 
-import io.mlog.client.Survey;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Survey;
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListDeletedTopics;
@@ -30,7 +31,7 @@ record UserClaims(UserState state) {
                             wrong.add(topic + " exists, but is listed as deleted");
                         }
                     }
-                    Survey survey = state.mlog.inspect().survey();
+                    Survey survey = new Inspector(state.mlog).survey();
                     Stream.concat(survey.findings().stream(), survey.notes().stream())
                             .filter(finding -> !isTrue(finding, listed))
                             .forEach(finding -> wrong.add("mlog why reports " + finding));

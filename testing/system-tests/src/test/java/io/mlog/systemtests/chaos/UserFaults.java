@@ -1,5 +1,6 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.admin.Inspector;
 import io.mlog.model.FindingCause;
 import io.mlog.systemtests.chaos.Ledger.Removal;
 import io.mlog.systemtests.faults.FaultyCluster;
@@ -65,7 +66,7 @@ record UserFaults(Stage stage, UserJob user) {
     private boolean isReportedAsLost(String partition) {
         return user
                 .state
-                .retry("mlog why", () -> user.state.mlog.inspect().survey())
+                .retry("mlog why", () -> new Inspector(user.state.mlog).survey())
                 .findings()
                 .stream()
                 .anyMatch(finding ->

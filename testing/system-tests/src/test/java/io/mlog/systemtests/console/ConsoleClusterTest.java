@@ -1,5 +1,6 @@
 package io.mlog.systemtests.console;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.PartitionOffset;
@@ -74,10 +75,12 @@ final class ConsoleClusterTest {
                     LIMIT,
                     "one explanation for all partitions",
                     () ->
-                            admin.whyTopic("events").stream()
-                                            .filter(line ->
-                                                    line.startsWith("node-3 is not in sync"))
-                                            .count()
+                            new Inspector(admin)
+                                            .whyTopic("events").stream()
+                                                    .filter(line ->
+                                                            line.startsWith(
+                                                                    "node-3 is not in sync"))
+                                                    .count()
                                     == 1);
             Await.until(
                     LIMIT,
@@ -87,10 +90,11 @@ final class ConsoleClusterTest {
                     LIMIT,
                     "one finding",
                     () ->
-                            admin.inspect().findings("events").stream()
-                                    .map(each -> each.cause() + " " + each.partitions())
-                                    .toList()
-                                    .equals(List.of("BROKER_AWAY 6")));
+                            new Inspector(admin)
+                                    .findings("events").stream()
+                                            .map(each -> each.cause() + " " + each.partitions())
+                                            .toList()
+                                            .equals(List.of("BROKER_AWAY 6")));
 
             admin.setOffsets(
                     "readers",

@@ -4,8 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.SearchProgress;
 import io.mlog.client.AdminClient;
-import io.mlog.client.SearchProgress;
 import io.mlog.console.Console;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
@@ -123,8 +124,9 @@ class ConsoleTest {
                 "no finding about the deleted schemas",
                 () -> {
                     boolean reported =
-                            admin.inspect().survey(_ -> false).findings().stream()
-                                    .anyMatch(each -> each.cause().equals("SCHEMAS_LOST"));
+                            new Inspector(admin)
+                                    .survey(_ -> false).findings().stream()
+                                            .anyMatch(each -> each.cause().equals("SCHEMAS_LOST"));
                     if (reported) {
                         new Registry(admin.schemas()).acceptLoss();
                         admin.deleteTopic("_schemas");
@@ -183,7 +185,7 @@ class ConsoleTest {
         browser.open(site + "/topics/orders")
                 .press("Search older records")
                 .see("100 records so far");
-        long first = admin.inspect().volume("orders", 60).bars().getFirst();
+        long first = new Inspector(admin).volume("orders", 60).bars().getFirst();
         browser.play("pickFirstBar")
                 .see("\"order\":" + (first - 1) + ",")
                 .miss("\"order\":" + first + ",");
@@ -219,11 +221,11 @@ class ConsoleTest {
             List<Integer> found = new ArrayList<>();
             Map<Integer, String> missed = new HashMap<>();
             SearchProgress search =
-                    admin.inspect()
+                    new Inspector(admin)
                             .search("huge", OptionalInt.empty(), RecordFilter.ALL)
                             .from(OptionalLong.empty(), oldestFirst);
             for (int step = 0; step < 20 && !search.done(); step++) {
-                search = admin.inspect().searchOn(search, 10, OptionalInt.empty());
+                search = new Inspector(admin).searchOn(search, 10, OptionalInt.empty());
                 search.matches().forEach(match -> found.add(match.partition()));
                 missed.putAll(search.missed());
             }
@@ -297,9 +299,9 @@ class ConsoleTest {
         place("mailer", 20_000, 15_000);
         visit("/groups?name=mailer").press("Reset offsets…").play("choose", "Reset to", "start");
         browser.press("Preview").see("75,000 records will be consumed again").accessible();
-        assertThat(admin.inspect().lag("mailer").records()).isEqualTo(25_000);
+        assertThat(new Inspector(admin).lag("mailer").records()).isEqualTo(25_000);
         browser.press("Reset offsets").see("The offsets were reset");
-        assertThat(admin.inspect().lag("mailer").records()).isEqualTo(100_000);
+        assertThat(new Inspector(admin).lag("mailer").records()).isEqualTo(100_000);
         browser.press("Restore previous offsets").play("closed").see("Lag: 25,000 records");
         browser.press("Reset offsets…")
                 .play("choose", "Reset to", "end")
@@ -398,7 +400,7 @@ class ConsoleTest {
         Await.until(
                 LIMIT,
                 "no advice about a retention that has removed nothing",
-                () -> !admin.inspect().clusterNotes().toString().contains("DATA_KEPT"));
+                () -> !new Inspector(admin).clusterNotes().toString().contains("DATA_KEPT"));
         browser.open(site + "/topics/mistake")
                 .follow("View deleted topics")
                 .press("Restore mistake")
@@ -502,7 +504,7 @@ class ConsoleTest {
             previewResetToLatest(group);
             assertThat(shownCommand()).content(UTF_8).matches("mlog [ -~ä]+");
             runShownCommand("bash");
-            assertThat(admin.inspect().lag(group).records()).isZero();
+            assertThat(new Inspector(admin).lag(group).records()).isZero();
         }
         place("billing\0x", 0, 0);
         previewResetToLatest("billing\0x");
@@ -533,7 +535,7 @@ class ConsoleTest {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("ledger", "regretted".getBytes(UTF_8))).get();
             admin.commitOffset("auditor", new TopicPartition("ledger", 0), 1);
-            assertThat(admin.inspect().lag("auditor").findings())
+            assertThat(new Inspector(admin).lag("auditor").findings())
                     .extracting(Finding::cause)
                     .containsExactly("AT_TRANSACTION");
             visit("/topics/ledger")
@@ -543,7 +545,9 @@ class ConsoleTest {
             producer.abortTransaction();
         }
         Await.until(
-                LIMIT, "the end of the lag", () -> admin.inspect().lag("auditor").records() == 0);
+                LIMIT,
+                "the end of the lag",
+                () -> new Inspector(admin).lag("auditor").records() == 0);
         browser.press("Search").see("Whole topic: 1 record").see("kept").miss("regretted");
         browser.play("choose", "Order", "1")
                 .see("Whole topic: 1 record")
@@ -701,7 +705,7 @@ class ConsoleTest {
                                 broker.rpcPort(),
                                 "{\"id\":1,\"type\":\"SetOffsets\",\"group\":\"warehouse\",\"dryRun\":true,\"offsets\":[{\"topic\":\"orders\",\"offset\":0}]}"))
                 .contains("\"offset\":25000");
-        assertThat(admin.inspect().lag("warehouse").records()).isZero();
+        assertThat(new Inspector(admin).lag("warehouse").records()).isZero();
     }
 
     /** The address at which the browser reaches the shared broker. */

@@ -3,8 +3,9 @@ package io.mlog.systemtests.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.SearchProgress;
 import io.mlog.client.AdminClient;
-import io.mlog.client.SearchProgress;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
@@ -53,7 +54,8 @@ final class Events {
         assertThat(find(admin, RecordFilter.ALL, 137, true)).isEqualTo(all.reversed());
         assertThat(find(admin, RecordFilter.ofKey(Bytes.utf8("key-3")), 41, true))
                 .isEqualTo(all.reversed().stream().filter(number -> number % 7 == 3).toList());
-        assertThat(admin.inspect().volume("events", 3).bars()).containsExactly(1000L, 1000L, 1000L);
+        assertThat(new Inspector(admin).volume("events", 3).bars())
+                .containsExactly(1000L, 1000L, 1000L);
 
         admin.produce(
                 new TopicPartition("events", 2),
@@ -79,11 +81,11 @@ final class Events {
             AdminClient admin, RecordFilter filter, int atOnce, boolean oldestFirst) {
         List<Long> numbers = new ArrayList<>();
         SearchProgress search =
-                admin.inspect()
+                new Inspector(admin)
                         .search("events", OptionalInt.empty(), filter)
                         .from(OptionalLong.empty(), oldestFirst);
         while (!search.done()) {
-            search = admin.inspect().searchOn(search, atOnce, OptionalInt.of(10));
+            search = new Inspector(admin).searchOn(search, atOnce, OptionalInt.of(10));
             assertThat(search.matches()).hasSizeLessThanOrEqualTo(atOnce);
             search.matches().forEach(match -> numbers.add(match.record().timestampMs() - beginMs));
         }

@@ -2,9 +2,9 @@ package io.mlog.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.SeekPlan;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ProducerClient;
-import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;

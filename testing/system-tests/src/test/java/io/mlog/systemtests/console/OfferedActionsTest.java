@@ -2,6 +2,7 @@ package io.mlog.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Acl;
 import io.mlog.model.Operation;
@@ -81,7 +82,7 @@ final class OfferedActionsTest {
         }
         offers("/topics").see("news").accessible();
 
-        assertThat(admin.inspect().security().get("node-1").denials())
+        assertThat(new Inspector(admin).security().get("node-1").denials())
                 .filteredOn(denial -> denial.principal().equals("User:viewer"))
                 .noneMatch(denial -> !denial.operation().name().startsWith("DESCRIBE"));
     }

@@ -2,6 +2,7 @@ package io.mlog.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -85,8 +86,10 @@ final class RemoteStoreOutageTest {
                 .containsPattern(
                         "Uploads from node-1 to the remote store are \\d+ s behind: 2.1 KB of orders-0 .* Last error: .*store")
                 .contains("The backup of the metadata");
-        assertThat(admin.whyTopic("orders")).anyMatch(line -> line.contains("s behind: 2.1 KB"));
-        assertThat(admin.whyTopic("plain")).noneMatch(line -> line.contains("remote"));
+        assertThat(new Inspector(admin).whyTopic("orders"))
+                .anyMatch(line -> line.contains("s behind: 2.1 KB"));
+        assertThat(new Inspector(admin).whyTopic("plain"))
+                .noneMatch(line -> line.contains("remote"));
         assertThat(mlog("topic", "describe", "orders")).contains("UPLOAD LAG", "FAILING: ");
         assertThat(metric("upload_overdue", "orders")).isEqualTo(1);
         assertThat(metric("upload_lag_seconds", "orders")).isGreaterThan(5);
@@ -122,7 +125,7 @@ final class RemoteStoreOutageTest {
                     () ->
                             consumer.poll(Duration.ofMillis(100)).isEmpty()
                                     && causes().contains("REMOTE_READ_FAILED"));
-            assertThat(admin.inspect().volume("archive", 10).missing()).isEqualTo(1);
+            assertThat(new Inspector(admin).volume("archive", 10).missing()).isEqualTo(1);
 
             Files.move(hiddenStore, store);
             Await.until(
@@ -205,7 +208,7 @@ final class RemoteStoreOutageTest {
     }
 
     private List<String> causes() {
-        return admin.inspect().survey().findings().stream().map(Finding::cause).toList();
+        return new Inspector(admin).survey().findings().stream().map(Finding::cause).toList();
     }
 
     private double metric(String name, String topic) throws Exception {

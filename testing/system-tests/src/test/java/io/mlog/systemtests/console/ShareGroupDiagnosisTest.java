@@ -2,6 +2,8 @@ package io.mlog.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.ClientPool;
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.client.ShareConsumer;
@@ -9,7 +11,6 @@ import io.mlog.console.Console;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
@@ -232,7 +233,7 @@ class ShareGroupDiagnosisTest {
     }
 
     private String why(String group) {
-        return String.join("\n", admin.whyGroup(group));
+        return String.join("\n", new Inspector(admin).whyGroup(group));
     }
 
     private void awaitWhy(String group, String... parts) {

@@ -2,6 +2,7 @@ package io.mlog.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.Acks;
@@ -108,8 +109,9 @@ final class WhoIsConnectedTest {
                     () -> {
                         assertThat(failing.send(new ProducerRecord<>("small", new byte[200])))
                                 .failsWithin(LIMIT);
-                        return admin.inspect().clusterNotes().stream()
-                                .anyMatch(note -> note.cause().equals("CLIENT_FAILING"));
+                        return new Inspector(admin)
+                                .clusterNotes().stream()
+                                        .anyMatch(note -> note.cause().equals("CLIENT_FAILING"));
                     });
 
             assertThat(mlog("why cluster").ok().out())

@@ -3,6 +3,7 @@ package io.mlog.systemtests.faults;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.InternalTopic;
@@ -607,7 +608,7 @@ final class RepairTableTest {
 
     private static List<String> findings(String cause) {
         try (AdminClient client = AdminClient.connect(cluster.addresses())) {
-            var survey = client.inspect().survey(_ -> false);
+            var survey = new Inspector(client).survey(_ -> false);
             return Stream.concat(survey.findings().stream(), survey.notes().stream())
                     .filter(each -> each.cause().equals(cause))
                     .map(Finding::sentence)

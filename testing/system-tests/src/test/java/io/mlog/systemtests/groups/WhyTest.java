@@ -2,6 +2,7 @@ package io.mlog.systemtests.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -132,7 +133,7 @@ class WhyTest {
     }
 
     private static String why(AdminClient admin, TopicPartition partition) {
-        return String.join("\n", admin.whyPartition(partition));
+        return String.join("\n", new Inspector(admin).whyPartition(partition));
     }
 
     private void aTopicWhoseLeaderIsGone() throws Exception {

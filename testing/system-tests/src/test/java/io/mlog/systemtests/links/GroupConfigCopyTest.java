@@ -3,6 +3,7 @@ package io.mlog.systemtests.links;
 import static io.mlog.systemtests.links.Site.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.client.Login;
@@ -176,7 +177,10 @@ final class GroupConfigCopyTest {
     }
 
     private static void awaitWhy(AdminClient admin, String text) {
-        Await.until(LIMIT, text, () -> String.join("\n", admin.whyGroup("workers")).contains(text));
+        Await.until(
+                LIMIT,
+                text,
+                () -> String.join("\n", new Inspector(admin).whyGroup("workers")).contains(text));
     }
 
     private static void configure(Site site, String group, String setting) throws Exception {

@@ -2,6 +2,7 @@ package io.mlog.systemtests.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.AlterConfigs;
@@ -150,6 +151,6 @@ class BorrowedMemoryTest {
 
     private static DescribeHistory.Response history(
             AdminClient admin, DescribeHistory.Request request) {
-        return admin.inspect().history(request).values().iterator().next();
+        return new Inspector(admin).history(request).values().iterator().next();
     }
 }

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.SearchProgress;
 import io.mlog.client.AdminClient;
-import io.mlog.client.SearchProgress;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
@@ -176,9 +177,10 @@ final class ExpansionTest {
     void aSearchFindsSuchRecordsFromTheEndOfTheirBatch() throws Exception {
         expanding("found", "AVRO");
         SearchProgress search =
-                admin.inspect().search("found", OptionalInt.empty(), RecordFilter.ALL.decoding());
+                new Inspector(admin)
+                        .search("found", OptionalInt.empty(), RecordFilter.ALL.decoding());
         while (search.matches().isEmpty() && !search.done()) {
-            search = admin.inspect().searchOn(search, 1, OptionalInt.of(10));
+            search = new Inspector(admin).searchOn(search, 1, OptionalInt.of(10));
         }
         assertThat(search.matches())
                 .extracting(match -> match.record().offset())

@@ -3,6 +3,7 @@ package io.mlog.systemtests.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -64,12 +65,13 @@ abstract class GrowthMistakes {
             first.start();
 
             Await.eventually(
-                    () -> "the cost in " + admin.whyTopic("single"),
+                    () -> "the cost in " + new Inspector(admin).whyTopic("single"),
                     () ->
-                            admin.whyTopic("single")
+                            new Inspector(admin)
+                                    .whyTopic("single")
                                     .toString()
                                     .contains("An unclean election would"));
-            assertThat(admin.whyTopic("single").toString())
+            assertThat(new Inspector(admin).whyTopic("single").toString())
                     .contains(
                             "lose all acknowledged records from offset 0 on that only the previous data directory of node-1 has");
             awaitMinIsr(admin, "2");

@@ -3,8 +3,9 @@ package io.mlog.systemtests.mistakes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.LagEstimate;
 import io.mlog.client.AdminClient;
-import io.mlog.client.LagEstimate;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.DescribeLoad;
@@ -105,21 +106,21 @@ abstract class LagMistakes {
             assertThat(admin.describeGroup("job").places())
                     .extracting(place -> place.lag().orElseThrow())
                     .containsExactly(lag, lag, 10L);
-            assertThat(admin.inspect().lag("job").records()).isEqualTo(total);
+            assertThat(new Inspector(admin).lag("job").records()).isEqualTo(total);
             var queue =
                     kafka.listShareGroupOffsets(Map.of("queue", new ListShareGroupOffsetsSpec()));
             assertThat(queue.partitionsToOffsetInfo("queue").get())
                     .hasEntrySatisfying(ORDERS, info -> assertThat(info.lag()).contains(lag));
-            assertThat(admin.inspect().lag("queue").records()).isEqualTo(lag);
-            assertThat(admin.inspect().estimateLags(Optional.empty(), false))
+            assertThat(new Inspector(admin).lag("queue").records()).isEqualTo(lag);
+            assertThat(new Inspector(admin).estimateLags(Optional.empty(), false))
                     .extracting(LagEstimate::records)
                     .containsExactly(total, lag);
             assertThat(charted(admin, "lag")).containsExactly(total);
-            assertThat(admin.inspect().topics())
+            assertThat(new Inspector(admin).topics())
                     .filteredOn(topic -> TOPICS.contains(topic.name()))
                     .extracting(DescribeLoad.Topic::records)
                     .containsExactlyInAnyOrder(records, records, 10L);
-            assertThat(admin.inspect().volume("orders", 1).bars()).containsExactly(records);
+            assertThat(new Inspector(admin).volume("orders", 1).bars()).containsExactly(records);
             assertThat(mlog(broker, "why", "partition", "orders-0"))
                     .contains("has " + records + " records");
         }
@@ -133,12 +134,13 @@ abstract class LagMistakes {
 
     private static List<Long> charted(AdminClient admin, String metric) {
         var request = new DescribeHistory.Request(false, false, List.of(), List.of("job"));
-        return admin.inspect().history(request).values().stream()
-                .flatMap(history -> history.series().stream())
-                .filter(series -> series.metric().equals(metric))
-                .map(series -> series.values().getLast())
-                .filter(value -> value != DescribeHistory.NONE)
-                .toList();
+        return new Inspector(admin)
+                .history(request).values().stream()
+                        .flatMap(history -> history.series().stream())
+                        .filter(series -> series.metric().equals(metric))
+                        .map(series -> series.values().getLast())
+                        .filter(value -> value != DescribeHistory.NONE)
+                        .toList();
     }
 
     private static void awaitLagMetrics(TestBroker broker, long lag) {

@@ -2,8 +2,9 @@ package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Survey;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Survey;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.TestCluster;
@@ -72,15 +73,16 @@ abstract class NoMistakes {
                     "an upload",
                     () ->
                             round.call()
-                                    && admin.inspect().topics().stream()
-                                            .anyMatch(topic ->
-                                                    topic.name().equals("orders")
-                                                            && topic.remoteBytes() > 0));
+                                    && new Inspector(admin)
+                                            .topics().stream()
+                                                    .anyMatch(topic ->
+                                                            topic.name().equals("orders")
+                                                                    && topic.remoteBytes() > 0));
             new Why(addresses).awaitNo("NOT_CHECKED");
 
             for (int i = 0; i < 20; i++) {
                 round.call();
-                Survey survey = admin.inspect().survey();
+                Survey survey = new Inspector(admin).survey();
                 assertThat(survey.groups()).hasSize(2);
                 assertThat(survey.findings()).isEmpty();
                 assertThat(survey.notes()).allMatch(note -> note.cause().equals("BALANCE_PLAN"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -105,7 +106,7 @@ abstract class QueueMistakes {
 
         why.awaitNo("DEAD_LETTER_TOPIC");
         why.awaitNo("DEAD_LETTERS_BLOCKED");
-        Await.eventually(() -> admin.inspect().lag("workers").records() == 0);
+        Await.eventually(() -> new Inspector(admin).lag("workers").records() == 0);
         assertThat(broker.http("/v1/topics/dlq.jbos/records").body()).contains("poison");
     }
 
@@ -116,7 +117,7 @@ abstract class QueueMistakes {
         admin.produce(JOBS, NewRecord.of("deleted"));
         admin.produce(JOBS, NewRecord.of("kept"));
         admin.deleteRecords(JOBS, 2);
-        assertThat(admin.inspect().survey().findings())
+        assertThat(new Inspector(admin).survey().findings())
                 .as("the first survey, before any fetch")
                 .anyMatch(each -> each.cause().equals("DELETED_BEFORE_DELIVERY"));
         assertThat(receive()).extracting(job -> job.path("value").asText()).containsExactly("kept");
@@ -126,7 +127,7 @@ abstract class QueueMistakes {
         var finding = why.await("DELETED_BEFORE_DELIVERY");
 
         assertThat(finding.sentence()).contains("offsets 1 to 1 of jobs-0");
-        assertThat(admin.whyGroup("workers"))
+        assertThat(new Inspector(admin).whyGroup("workers"))
                 .contains(finding.sentence())
                 .doesNotContain("Nothing is wrong.");
         why.run(finding, "mlog group accept-loss").ok();

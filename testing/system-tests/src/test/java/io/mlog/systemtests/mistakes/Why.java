@@ -2,9 +2,10 @@ package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Examination;
+import io.mlog.admin.Inspector;
 import io.mlog.cli.Mlog;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Examination;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.Checkout;
@@ -29,14 +30,14 @@ record Why(String address) {
      */
     List<Finding> findings() {
         try (AdminClient admin = AdminClient.connect(address)) {
-            Examination examination = admin.inspect().examine(_ -> true);
+            Examination examination = new Inspector(admin).examine(_ -> true);
             examination.remedies().values().stream()
                     .flatMap(List::stream)
                     .forEach(remedy ->
                             Mlog.commandLine(remedy.arguments())
                                     .parseArgs(remedy.arguments().toArray(String[]::new)));
             List<Finding> all = new ArrayList<>(examination.survey().findings());
-            all.addAll(admin.inspect().clusterNotes());
+            all.addAll(new Inspector(admin).clusterNotes());
             return all;
         }
     }

@@ -2,6 +2,7 @@ package io.mlog.systemtests.power;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.Finding;
 import io.mlog.systemtests.faults.FileSystem;
@@ -118,7 +119,7 @@ final class Reboots implements AutoCloseable {
                     causes.add("DAMAGED_LOG");
                 }
             }
-            assertThat(admin.inspect().survey().findings())
+            assertThat(new Inspector(admin).survey().findings())
                     .extracting(Finding::cause)
                     .containsAll(causes);
         }

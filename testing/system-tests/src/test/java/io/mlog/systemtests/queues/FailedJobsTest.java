@@ -2,16 +2,17 @@ package io.mlog.systemtests.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.ClientPool;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.PendingDeadLetters;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
-import io.mlog.client.PendingDeadLetters;
 import io.mlog.client.ShareConsumer;
 import io.mlog.client.SharedRecord;
 import io.mlog.console.Console;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.Acks;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
@@ -171,7 +172,7 @@ final class FailedJobsTest {
         fail("lossy", "lossy", "a", "b", "c");
         admin.deleteRecords(new TopicPartition("dlq.lossy", 0), 2);
 
-        assertThat(admin.inspect().survey().findings())
+        assertThat(new Inspector(admin).survey().findings())
                 .anyMatch(each ->
                         each.cause().equals("DEAD_LETTERS_DELETED")
                                 && each.sentence()
@@ -304,7 +305,7 @@ final class FailedJobsTest {
             assertProgress(kafka, "moved", 10, 0);
 
             kafka.deleteShareGroupOffsets("moved", Set.of("moved")).all().get();
-            assertThat(admin.inspect().lag("moved").lags()).isEmpty();
+            assertThat(new Inspector(admin).lag("moved").lags()).isEmpty();
             kafka.alterShareGroupOffsets("moved", Map.of(partition, 3L)).all().get();
             assertProgress(kafka, "moved", 3, 7);
         }
@@ -313,7 +314,7 @@ final class FailedJobsTest {
     /** For a group that reads one partition, of the topic with the group's name. */
     private void assertProgress(Admin kafka, String group, long startOffset, long backlog)
             throws Exception {
-        assertThat(admin.inspect().lag(group).lags().values())
+        assertThat(new Inspector(admin).lag(group).lags().values())
                 .extracting(lag -> lag.at().offset() + "+" + lag.records())
                 .containsExactly(startOffset + "+" + backlog);
         assertThat(mlog("queue list").ok().out())
@@ -389,14 +390,14 @@ final class FailedJobsTest {
         admin.deleteTopic("dlq.stuck");
         reject("stuck", "stuck", "a");
         Await.eventually(() ->
-                admin.inspect()
+                new Inspector(admin)
                         .query(
                                 HostPort.parse(broker.address()),
                                 new ListFindings.Request(
                                         Optional.empty(), OptionalInt.empty(), false))
                         .toString()
                         .contains("DEAD_LETTERS_BLOCKED"));
-        assertThat(admin.inspect().survey().findings())
+        assertThat(new Inspector(admin).survey().findings())
                 .filteredOn(each -> each.name().equals("stuck"))
                 .extracting(Finding::cause)
                 .containsExactly("DEAD_LETTER_TOPIC");
@@ -434,7 +435,7 @@ final class FailedJobsTest {
     /** Rejects new jobs, and waits for their dead letters. */
     private void fail(String group, String topic, String... jobs) {
         reject(group, topic, jobs);
-        Await.eventually(() -> admin.inspect().lag(group).records() == 0);
+        Await.eventually(() -> new Inspector(admin).lag(group).records() == 0);
     }
 
     private void reject(String group, String topic, String... jobs) {
@@ -466,17 +467,18 @@ final class FailedJobsTest {
     }
 
     private PendingDeadLetters pending(String group) {
-        return admin.inspect()
-                .deadLetters(List.of(admin.inspect().lag(group)))
+        return new Inspector(admin)
+                .deadLetters(List.of(new Inspector(admin).lag(group)))
                 .values()
                 .iterator()
                 .next();
     }
 
     private List<String> causes(String group) {
-        return admin.inspect().groupFindings(admin.inspect().lag(group)).stream()
-                .map(Finding::cause)
-                .toList();
+        return new Inspector(admin)
+                .groupFindings(new Inspector(admin).lag(group)).stream()
+                        .map(Finding::cause)
+                        .toList();
     }
 
     private Map<String, Long> gauge() throws Exception {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.client.ShareConsumer;
@@ -230,10 +231,10 @@ final class NewShareGroupTest {
         Await.eventually(
                 "the waiting job",
                 () ->
-                        String.join("\n", client.whyGroup(name))
+                        String.join("\n", new Inspector(client).whyGroup(name))
                                 .contains(
                                         "The backlog is 1 record, with 0 in flight and 0 awaiting redelivery"));
-        assertThat(String.join("\n", client.whyGroup(name)))
+        assertThat(String.join("\n", new Inspector(client).whyGroup(name)))
                 .contains("mlog queue create %s --group %s".formatted(name, name));
     }
 

@@ -2,9 +2,10 @@ package io.mlog.systemtests.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Replay;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
-import io.mlog.client.Replay;
 import io.mlog.client.ShareConsumer;
 import io.mlog.client.SharedRecord;
 import io.mlog.fixtures.Await;
@@ -63,7 +64,7 @@ final class QueueCommandsTest {
     void creatingAQueueAgainKeepsItsConfigsAndItsProgress() throws Exception {
         produce("again", NewRecord.of("before the queue"));
         mlog("queue create again --backoff 10m").ok();
-        assertThat(admin.inspect().lag("again").records()).isEqualTo(1);
+        assertThat(new Inspector(admin).lag("again").records()).isEqualTo(1);
         reject("again", "again", 1);
         produce("again", NewRecord.of("next"));
 
@@ -165,8 +166,8 @@ final class QueueCommandsTest {
                 letter("some", "some", "d"));
 
         mlog("queue replay some --contains d --yes").ok();
-        assertThat(admin.inspect().lag("some.dlq-replay").findings()).isEmpty();
-        assertThat(admin.inspect().estimateLags(Optional.of("dlq.some"), false)).isEmpty();
+        assertThat(new Inspector(admin).lag("some.dlq-replay").findings()).isEmpty();
+        assertThat(new Inspector(admin).estimateLags(Optional.of("dlq.some"), false)).isEmpty();
         admin.commitOffset("monitored", new TopicPartition("dlq.some", 0), 0);
         Await.eventually(() ->
                 broker.http("/metrics")
@@ -259,7 +260,7 @@ final class QueueCommandsTest {
 
             assertThat(mlog(delete + "dropped").ok().out()).containsPattern("dropped +0 +1");
 
-            assertThat(admin.inspect().lag(group).lags())
+            assertThat(new Inspector(admin).lag(group).lags())
                     .containsOnlyKeys(new TopicPartition("kept", 0));
             assertThat(mlog(delete + "dropped").ok().out()).contains("has no offsets in dropped");
             assertThat(mlog(delete + "typo").err()).contains("typo does not exist");

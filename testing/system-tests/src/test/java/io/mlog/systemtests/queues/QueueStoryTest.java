@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -223,14 +224,16 @@ final class QueueStoryTest {
         }
 
         boolean isBackingOff(AdminClient admin) {
-            return admin.inspect().lag(name).share().orElseThrow().partitions().stream()
-                    .flatMap(each -> each.deliveries().stream())
-                    .anyMatch(deliveries -> deliveries.inBackoff() > 0);
+            return new Inspector(admin)
+                    .lag(name).share().orElseThrow().partitions().stream()
+                            .flatMap(each -> each.deliveries().stream())
+                            .anyMatch(deliveries -> deliveries.inBackoff() > 0);
         }
 
         boolean isEmpty(AdminClient admin) {
-            return admin.inspect().lag(name).share().orElseThrow().partitions().stream()
-                    .anyMatch(each -> each.startOffset() > GOOD_JOBS.size());
+            return new Inspector(admin)
+                    .lag(name).share().orElseThrow().partitions().stream()
+                            .anyMatch(each -> each.startOffset() > GOOD_JOBS.size());
         }
 
         void await(String what, BooleanSupplier condition) throws Exception {

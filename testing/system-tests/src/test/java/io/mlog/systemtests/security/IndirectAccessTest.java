@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
 import io.mlog.fixtures.Await;
@@ -256,10 +257,8 @@ final class IndirectAccessTest {
     }
 
     private static String findings() {
-        return admin.inspect().survey().findings().stream()
-                .map(Finding::sentence)
-                .toList()
-                .toString();
+        return new Inspector(admin)
+                .survey().findings().stream().map(Finding::sentence).toList().toString();
     }
 
     private static void awaitAudit(String outcome, String what) {

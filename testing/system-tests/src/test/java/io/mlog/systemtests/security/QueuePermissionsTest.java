@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mlog.admin.ClientPool;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Replay;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Login;
-import io.mlog.client.Replay;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.FakeCaller;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
-import io.mlog.frontend.ClientPool;
 import io.mlog.model.Acl;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -150,7 +151,7 @@ final class QueuePermissionsTest {
     /** What {@code mlog why group} prints. */
     private static String why(String group) {
         try {
-            return String.join("\n", admin.whyGroup(group));
+            return String.join("\n", new Inspector(admin).whyGroup(group));
         } catch (MlogException notCreatedYet) {
             return notCreatedYet.reason();
         }

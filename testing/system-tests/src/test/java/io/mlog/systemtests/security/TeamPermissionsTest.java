@@ -3,6 +3,7 @@ package io.mlog.systemtests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Login;
 import io.mlog.fixtures.Await;
@@ -224,7 +225,8 @@ final class TeamPermissionsTest {
         Await.eventually(
                 "the explanation",
                 () ->
-                        admin.whyGroup("pay-workers")
+                        new Inspector(admin)
+                                .whyGroup("pay-workers")
                                 .toString()
                                 .contains(
                                         "mlog acl remove"

@@ -2,6 +2,7 @@ package io.mlog.systemtests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -63,7 +64,7 @@ final class AddingAStoreTest {
             admin.produce(ORDERS, NewRecord.of("first"));
 
             awaitLine(broker, "remote.storage.enable=true has no effect on orders");
-            assertThat(admin.whyTopic("orders"))
+            assertThat(new Inspector(admin).whyTopic("orders"))
                     .anyMatch(line -> line.contains("node-1 has no remote store"));
             assertThat(
                             admin.describeTopic("orders")
@@ -83,10 +84,11 @@ final class AddingAStoreTest {
                     LIMIT,
                     "local retention",
                     () ->
-                            admin.whyPartition(ORDERS)
+                            new Inspector(admin)
+                                    .whyPartition(ORDERS)
                                     .contains(
                                             "The remote store has the records below offset 1, and the leader's disk has those from offset 1."));
-            assertThat(admin.inspect().findings("orders")).isEmpty();
+            assertThat(new Inspector(admin).findings("orders")).isEmpty();
             assertThat(admin.fetch(ORDERS, 0)).isPresent();
         }
     }

@@ -2,8 +2,9 @@ package io.mlog.systemtests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Volume;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Volume;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
@@ -317,7 +318,7 @@ class StoreFaultsTest {
         TieredTopic topic = onlyRemote("volume", 96 * Numbered.PER_MIB);
         double before = BrokerMetrics.of(broker, "mlog_remote_downloaded_bytes");
         try (AdminClient client = AdminClient.connect(broker.address())) {
-            Volume volume = client.inspect().volume(topic.name(), 60);
+            Volume volume = new Inspector(client).volume(topic.name(), 60);
             assertThat(volume.bars().stream().mapToLong(Long::longValue).sum())
                     .isEqualTo(96 * Numbered.PER_MIB);
             assertThat(volume.bars())

@@ -4,6 +4,7 @@ import static io.mlog.systemtests.transactions.Shop.begin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.client.TransactionList;
 import io.mlog.fixtures.Await;
@@ -85,7 +86,7 @@ class TransactionCommandsTest {
                         .contains("\"state\":\"CompleteAbort\"");
                 assertThatThrownBy(() -> admin.abortTransaction("till"))
                         .hasMessageContaining("till");
-                assertThat(admin.whyGroup("g"))
+                assertThat(new Inspector(admin).whyGroup("g"))
                         .contains(
                                 "The group has no lag in the partitions for which it has committed offsets.");
                 Await.until(

@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
@@ -65,7 +66,7 @@ final class AwaitSafeToStopCommand implements Callable<Integer> {
             }
             do {
                 List<String> reasons =
-                        admin.inspect()
+                        new Inspector(admin)
                                 .againstStop()
                                 .getOrDefault(node, List.of("the broker does not respond"));
                 if (reasons.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.BrokerOptions;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.OutputOption;
@@ -201,10 +202,12 @@ final class RestoreCommand implements Callable<Integer> {
     /** Prints until when retention spares the restored topics. */
     private void sayGrace(AdminClient admin) {
         try {
-            admin.inspect().survey(_ -> false).findings().stream()
-                    .filter(each -> each.cause().equals(FindingCause.RETENTION_GRACE.name()))
-                    .limit(1)
-                    .forEach(each -> say(each.sentence()));
+            new Inspector(admin)
+                    .survey(_ -> false).findings().stream()
+                            .filter(each ->
+                                    each.cause().equals(FindingCause.RETENTION_GRACE.name()))
+                            .limit(1)
+                            .forEach(each -> say(each.sentence()));
         } catch (MlogException _) {
             // The restore has succeeded, and it may have replaced this client's user.
         }

@@ -1,5 +1,6 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -56,7 +57,7 @@ final class ScrubCommand implements Callable<Integer> {
     private boolean poll(AdminClient admin, DescribeCluster.Node node, int number) {
         ScrubReplicas.Response scrub;
         try {
-            scrub = admin.inspect().query(node.addr(), new ScrubReplicas.Request(number == 0));
+            scrub = new Inspector(admin).query(node.addr(), new ScrubReplicas.Request(number == 0));
         } catch (MlogException failure) {
             notChecked(
                     node,

@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -43,7 +44,7 @@ final class AcceptLossCommand implements Callable<Integer> {
                             "Group %s will not receive its unreadable records.".formatted(name))) {
                 return 1;
             }
-            boolean found = admin.inspect().acceptLoss(name, unreadable);
+            boolean found = new Inspector(admin).acceptLoss(name, unreadable);
             String done =
                     unreadable
                             ? "group %s will reject its unreadable records when their next read fails"

@@ -1,11 +1,12 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
-import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -68,7 +69,7 @@ final class DescribeGroupCommand implements Callable<Integer> {
     /** Empty if the brokers run 0.1.0. */
     private static Optional<GroupLag> lag(AdminClient admin, String name) {
         try {
-            return Optional.of(admin.inspect().lag(name));
+            return Optional.of(new Inspector(admin).lag(name));
         } catch (MlogException e) {
             if (e.code() != ErrorCode.UNKNOWN_TYPE) {
                 throw e;

@@ -1,9 +1,9 @@
 package io.mlog.cli.group;
 
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.client.why.GroupOverview;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;

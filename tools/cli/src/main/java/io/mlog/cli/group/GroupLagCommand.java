@@ -1,12 +1,13 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
 import io.mlog.cli.why.FindingJson;
 import io.mlog.client.AdminClient;
-import io.mlog.client.why.GroupLag;
 import io.mlog.protocol.Finding;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +54,8 @@ final class GroupLagCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             lags =
                     group.isPresent()
-                            ? List.of(admin.inspect().lag(group.get()))
-                            : admin.inspect().lags();
+                            ? List.of(new Inspector(admin).lag(group.get()))
+                            : new Inspector(admin).lags();
         }
         Table table = new Table("GROUP", "LAG (SECONDS)", "LAG (RECORDS)", "REASON");
         for (GroupLag lag : lags) {

@@ -1,9 +1,9 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.model.ReplayGroups;
 import io.mlog.model.TopicPartition;

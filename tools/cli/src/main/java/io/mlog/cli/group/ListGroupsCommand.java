@@ -1,10 +1,11 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.ListGroups;
@@ -50,7 +51,7 @@ final class ListGroupsCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             groups = admin.listGroups();
             lags(admin).forEach(lag -> lags.put(lag.group().group(), lag));
-            deadLetters = admin.inspect().deadLetters(List.copyOf(lags.values()));
+            deadLetters = new Inspector(admin).deadLetters(List.copyOf(lags.values()));
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
@@ -70,7 +71,7 @@ final class ListGroupsCommand implements Callable<Integer> {
     /** Describing an unloaded group would load it. Brokers of 0.1.0 report no lag. */
     private static List<GroupLag> lags(AdminClient admin) {
         try {
-            return admin.inspect().lags(group -> !group.state().equals(GroupListing.UNLOADED));
+            return new Inspector(admin).lags(group -> !group.state().equals(GroupListing.UNLOADED));
         } catch (MlogException e) {
             if (e.code() != ErrorCode.UNKNOWN_TYPE) {
                 throw e;

@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.SeekPlan;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
@@ -7,7 +8,6 @@ import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
-import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.model.Plural;
 import io.mlog.services.text.JsonText;

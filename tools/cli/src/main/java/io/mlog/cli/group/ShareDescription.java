@@ -1,9 +1,10 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.client.AdminClient;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
-import io.mlog.client.why.ShareProgress;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ public final class ShareDescription {
     /** Counts the pending dead letters, and returns whole lines. Blocks. */
     public static String of(AdminClient admin, GroupLag lag, ShareProgress share, boolean json) {
         Optional<PendingDeadLetters> pending =
-                admin.inspect().deadLetters(List.of(lag)).values().stream().findFirst();
+                new Inspector(admin).deadLetters(List.of(lag)).values().stream().findFirst();
         return json
                 ? GroupJson.of(lag, share, pending) + "\n"
                 : GroupText.describe(

@@ -1,7 +1,7 @@
 package io.mlog.cli.group;
 
-import io.mlog.client.why.GroupLag;
-import io.mlog.client.why.ShareProgress;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeDeliveries.Unfinished;
 import io.mlog.protocol.DescribeLag;

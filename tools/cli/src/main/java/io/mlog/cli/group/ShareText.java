@@ -1,8 +1,8 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.model.Elapsed;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;

@@ -5,15 +5,15 @@ import static io.mlog.services.shares.QueueDefaults.LIMIT;
 import static io.mlog.services.shares.QueueDefaults.MAX_BACKOFF;
 import static io.mlog.services.shares.QueueDefaults.RESET;
 
+import io.mlog.admin.Replay;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Replay;
 import io.mlog.client.ShareStart;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;

@@ -1,5 +1,8 @@
 package io.mlog.cli.queue;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.apply.Resources;
 import io.mlog.cli.terminal.Confirmation;
@@ -7,8 +10,6 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -139,14 +140,15 @@ final class DeleteQueueCommand implements Callable<Integer> {
         Set<String> existing =
                 admin.listTopics().stream().map(ListTopics.Topic::name).collect(Collectors.toSet());
         Optional<PendingDeadLetters> letters =
-                admin.inspect().deadLetters(List.of(queue.lag())).values().stream().findFirst();
+                new Inspector(admin)
+                        .deadLetters(List.of(queue.lag())).values().stream().findFirst();
         boolean hasPending =
                 letters.filter(each ->
                                 each.count() > 0
                                         || each.accuracy() == PendingDeadLetters.Accuracy.UNKNOWN)
                         .isPresent();
         Optional<List<GroupLag>> others =
-                admin.inspect()
+                new Inspector(admin)
                         .completeLags(each ->
                                 !each.group().equals(group)
                                         && !each.group().equals(ReplayGroups.of(group)));

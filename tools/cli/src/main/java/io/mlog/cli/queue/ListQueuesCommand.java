@@ -1,11 +1,12 @@
 package io.mlog.cli.queue;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ final class ListQueuesCommand implements Callable<Integer> {
         Map<String, PendingDeadLetters> deadLetters;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             queues = Queue.all(admin);
-            deadLetters = admin.inspect().deadLetters(queues.stream().map(Queue::lag).toList());
+            deadLetters =
+                    new Inspector(admin).deadLetters(queues.stream().map(Queue::lag).toList());
         }
         Table table =
                 new Table(

@@ -1,8 +1,9 @@
 package io.mlog.cli.queue;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
 import io.mlog.client.AdminClient;
-import io.mlog.client.why.GroupLag;
-import io.mlog.client.why.ShareProgress;
 import io.mlog.protocol.ListGroups;
 import java.util.Comparator;
 import java.util.List;
@@ -12,11 +13,13 @@ import java.util.Optional;
 record Queue(GroupLag lag, ShareProgress share) {
     /** The queues that the client may see, sorted by group. */
     static List<Queue> all(AdminClient admin) {
-        return of(admin.inspect().lags(Queue::isShareGroup));
+        return of(new Inspector(admin).lags(Queue::isShareGroup));
     }
 
     static Optional<Queue> named(AdminClient admin, String group) {
-        return of(admin.inspect().lags(each -> isShareGroup(each) && each.group().equals(group)))
+        return of(
+                        new Inspector(admin)
+                                .lags(each -> isShareGroup(each) && each.group().equals(group)))
                 .stream()
                 .findFirst();
     }

@@ -1,5 +1,8 @@
 package io.mlog.cli.queue;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.Replay;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -7,8 +10,6 @@ import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.Replay;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.protocol.Bytes;
@@ -192,7 +193,9 @@ final class ReplayCommand implements Callable<Integer> {
     private static Optional<PendingDeadLetters> pending(AdminClient admin, String group) {
         try {
             return Optional.ofNullable(
-                    admin.inspect().deadLetters(List.of(admin.inspect().lag(group))).get(group));
+                    new Inspector(admin)
+                            .deadLetters(List.of(new Inspector(admin).lag(group)))
+                            .get(group));
         } catch (MlogException unknown) {
             return Optional.empty();
         }

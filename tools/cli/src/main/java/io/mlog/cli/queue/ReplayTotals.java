@@ -1,6 +1,6 @@
 package io.mlog.cli.queue;
 
-import io.mlog.client.Replay;
+import io.mlog.admin.Replay;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.mlog.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.SearchProgress;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.PointInTime;
@@ -9,8 +11,6 @@ import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConsumedRecord;
-import io.mlog.client.Inspector;
-import io.mlog.client.SearchProgress;
 import io.mlog.console.registry.Registry;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -204,7 +204,7 @@ public final class SearchCommand implements Callable<Integer> {
                 // Without a registry, the broker would compare bytes and silently find nothing.
                 new Registry(admin.schemas()).requireEnabled();
             }
-            return search(admin.inspect(), name, filter);
+            return search(new Inspector(admin), name, filter);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.mlog.cli.server;
 
+import io.mlog.admin.ClientPool;
 import io.mlog.console.Console;
-import io.mlog.frontend.ClientPool;
 import io.mlog.rest.RestApi;
 import io.mlog.services.http.Frontends;
 import io.mlog.services.http.HttpRoutes;

@@ -2,12 +2,13 @@ package io.mlog.cli.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Survey;
 import io.mlog.cli.cluster.ClusterText;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.cli.why.FindingJson;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Survey;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -116,7 +117,7 @@ final class BundleCollector {
     }
 
     private void survey(String file) throws IOException {
-        Survey survey = admin.inspect().survey();
+        Survey survey = new Inspector(admin).survey();
         bundle.add(file, findings(survey.findings()) + findings(survey.notes()));
         bundle.add("topics.jsonl", jsonLines(survey.topics()));
     }
@@ -152,7 +153,7 @@ final class BundleCollector {
     }
 
     private void diagnostics(HostPort address, String part, String file) throws IOException {
-        var response = admin.inspect().query(address, new DescribeDiagnostics.Request(part));
+        var response = new Inspector(admin).query(address, new DescribeDiagnostics.Request(part));
         try (InputStream text =
                 new GZIPInputStream(new ByteArrayInputStream(response.gzip().toByteArray()))) {
             bundle.add(file, text);
@@ -164,7 +165,7 @@ final class BundleCollector {
 
     private String settings(HostPort address) {
         var settings =
-                admin.inspect().query(address, new DescribeConfigs.Request(Optional.empty()));
+                new Inspector(admin).query(address, new DescribeConfigs.Request(Optional.empty()));
         Table table = new Table("SETTING", "SOURCE", "VALUE");
         for (DescribeConfigs.Config each : settings.configs()) {
             table.row(each.name(), each.source(), Redaction.apply(each.value().orElse("")));
@@ -174,7 +175,7 @@ final class BundleCollector {
 
     private String findings(HostPort address) {
         var request = new ListFindings.Request(Optional.empty(), OptionalInt.empty(), false);
-        return findings(admin.inspect().query(address, request).findings());
+        return findings(new Inspector(admin).query(address, request).findings());
     }
 
     private String findings(List<Finding> findings) {

@@ -1,5 +1,6 @@
 package io.mlog.cli.top;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -63,7 +64,7 @@ public final class ClientsCommand implements Callable<Integer> {
         ClientList list;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             list =
-                    admin.inspect()
+                    new Inspector(admin)
                             .clients(
                                     new ListClients.Request(
                                             topic,

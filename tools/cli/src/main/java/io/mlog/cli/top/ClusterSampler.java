@@ -1,12 +1,13 @@
 package io.mlog.cli.top;
 
+import io.mlog.admin.Examination;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.LagEstimate;
+import io.mlog.admin.Survey;
+import io.mlog.admin.TopicRates;
+import io.mlog.admin.why.GroupLag;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
-import io.mlog.client.Examination;
-import io.mlog.client.LagEstimate;
-import io.mlog.client.Survey;
-import io.mlog.client.TopicRates;
-import io.mlog.client.why.GroupLag;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopics;
@@ -62,7 +63,7 @@ final class ClusterSampler implements AutoCloseable {
                         .collect(Collectors.toSet());
         long nowNanos = System.nanoTime();
         Examination examination =
-                admin.inspect().examine(group -> examined.contains(group.group()));
+                new Inspector(admin).examine(group -> examined.contains(group.group()));
         Survey survey = examination.survey();
         Map<String, Double> rates =
                 TopicRates.between(
@@ -98,7 +99,7 @@ final class ClusterSampler implements AutoCloseable {
     /** The survey reports it if the groups cannot be listed. */
     private List<LagEstimate> estimates() {
         try {
-            return admin.inspect().estimateLags(Optional.empty(), true);
+            return new Inspector(admin).estimateLags(Optional.empty(), true);
         } catch (MlogException unavailable) {
             return List.of();
         }
@@ -145,7 +146,7 @@ final class ClusterSampler implements AutoCloseable {
 
     private Map<String, DescribeHistory.Response> histories() {
         try {
-            return admin.inspect()
+            return new Inspector(admin)
                     .history(new DescribeHistory.Request(false, true, List.of(), List.of()));
         } catch (MlogException unavailable) {
             // Brokers with console=off record no history.

@@ -1,6 +1,6 @@
 package io.mlog.cli.top;
 
-import io.mlog.client.PendingDeadLetters;
+import io.mlog.admin.PendingDeadLetters;
 import io.mlog.protocol.Finding;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.mlog.cli.top;
 
+import io.mlog.admin.PendingDeadLetters;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.PendingDeadLetters;
 import io.mlog.model.ByteSize;
 import io.mlog.model.Elapsed;
 import java.util.ArrayList;

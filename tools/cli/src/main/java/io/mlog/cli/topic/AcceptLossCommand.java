@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -72,7 +73,7 @@ final class AcceptLossCommand implements Callable<Integer> {
                 send(
                                 node.id(),
                                 node.equals(replicas.getFirst()),
-                                () -> admin.inspect().query(node.addr(), request))
+                                () -> new Inspector(admin).query(node.addr(), request))
                         .ifPresentOrElse(
                                 response -> print(name, node, response.lost()),
                                 () -> printSkipped(node));

@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
@@ -55,7 +56,7 @@ final class DeleteRecordsCommand implements Callable<Integer> {
                 return 1;
             }
             long start =
-                    admin.inspect()
+                    new Inspector(admin)
                             .deletingRecords(
                                     name,
                                     () ->

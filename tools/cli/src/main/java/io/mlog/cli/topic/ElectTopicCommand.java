@@ -1,13 +1,13 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.why.Candidates;
+import io.mlog.admin.why.DamagedLeader;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
-import io.mlog.client.why.Candidates;
-import io.mlog.client.why.DamagedLeader;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;

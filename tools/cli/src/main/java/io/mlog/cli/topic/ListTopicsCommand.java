@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
@@ -73,7 +74,7 @@ final class ListTopicsCommand implements Callable<Integer> {
     private Map<String, DescribeLoad.Topic> loads(AdminClient admin) {
         Map<String, DescribeLoad.Topic> loads = new HashMap<>();
         try {
-            admin.inspect()
+            new Inspector(admin)
                     .topics(connect.timeout().orElse(BROKER_LIMIT))
                     .forEach(topic -> loads.put(topic.name(), topic));
         } catch (MlogException e) {

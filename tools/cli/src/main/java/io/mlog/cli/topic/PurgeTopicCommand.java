@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.Confirmation;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
@@ -53,7 +54,7 @@ final class PurgeTopicCommand implements Callable<Integer> {
             if (!confirmation.ask(connect, admin)) {
                 return 1;
             }
-            admin.inspect().deletingRecords(name, () -> purge.run(admin));
+            new Inspector(admin).deletingRecords(name, () -> purge.run(admin));
             output.tell(
                     held.isEmpty()
                             ? "purged " + name

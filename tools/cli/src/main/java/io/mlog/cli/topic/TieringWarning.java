@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.Inspector;
 import io.mlog.client.AdminClient;
 import io.mlog.model.MlogException;
 import java.io.PrintWriter;
@@ -15,9 +16,10 @@ final class TieringWarning {
             return;
         }
         try {
-            admin.inspect().findings(topic).stream()
-                    .filter(each -> each.cause().equals("TIERING_INACTIVE"))
-                    .forEach(each -> err.println("warning: " + each.sentence()));
+            new Inspector(admin)
+                    .findings(topic).stream()
+                            .filter(each -> each.cause().equals("TIERING_INACTIVE"))
+                            .forEach(each -> err.println("warning: " + each.sentence()));
         } catch (MlogException e) {
             err.println(
                     "warning: cannot check that the brokers have a remote store: " + e.reason());

@@ -1,9 +1,10 @@
 package io.mlog.cli.topic;
 
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Volume;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Volume;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -52,7 +53,7 @@ final class TopicVolumeCommand implements Callable<Integer> {
         }
         Volume volume;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            volume = admin.inspect().volume(name, bars);
+            volume = new Inspector(admin).volume(name, bars);
         }
         long fromMs = volume.fromMs();
         for (long records : volume.bars()) {

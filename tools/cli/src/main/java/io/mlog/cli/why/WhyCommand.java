@@ -1,12 +1,12 @@
 package io.mlog.cli.why;
 
+import io.mlog.admin.Examination;
+import io.mlog.admin.Inspector;
+import io.mlog.admin.Survey;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
-import io.mlog.client.Examination;
-import io.mlog.client.Inspector;
-import io.mlog.client.Survey;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -81,14 +81,14 @@ public final class WhyCommand implements Callable<Integer> {
         List<Diagnosis> diagnoses;
         List<Finding> findings;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            diagnoses = diagnoses(admin.inspect());
+            diagnoses = diagnoses(new Inspector(admin));
             findings = Diagnosis.findings(diagnoses);
             sentences =
                     switch (kind) {
                         case CLUSTER -> clusterSentences(findings);
-                        case TOPIC -> admin.whyTopic(name);
-                        case PARTITION -> admin.whyPartition(partition());
-                        case GROUP -> admin.whyGroup(name);
+                        case TOPIC -> new Inspector(admin).whyTopic(name);
+                        case PARTITION -> new Inspector(admin).whyPartition(partition());
+                        case GROUP -> new Inspector(admin).whyGroup(name);
                     };
         }
         List<String> lines = Runbook.installed().annotate(sentences, findings);

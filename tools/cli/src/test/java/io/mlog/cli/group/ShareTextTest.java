@@ -2,10 +2,10 @@ package io.mlog.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.client.PendingDeadLetters;
-import io.mlog.client.why.GroupLag;
-import io.mlog.client.why.ShareProgress;
-import io.mlog.client.why.ShareProgress.Partition;
+import io.mlog.admin.PendingDeadLetters;
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
+import io.mlog.admin.why.ShareProgress.Partition;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeDeliveries.Unfinished;

@@ -1,0 +1,294 @@
+package io.mlog.admin;
+
+import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.ShareProgress;
+import io.mlog.client.Chunks;
+import io.mlog.client.ClusterCaller;
+import io.mlog.client.ClusterQueries;
+import io.mlog.client.Deadline;
+import io.mlog.client.LiveNodes;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.ReplayGroups;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.ListGroupLags;
+import io.mlog.protocol.ListGroups;
+import io.mlog.protocol.PartitionOffset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Asks coordinators where groups stand, and leaders what waits there. Blocks; one use. */
+final class GroupLags {
+    private static final int GROUPS_AT_ONCE = 32;
+
+    private final ClusterCaller caller;
+    private final LiveNodes nodes;
+    private final Set<String> incomplete = new TreeSet<>();
+    private int denied;
+
+    GroupLags(ClusterCaller caller, LiveNodes nodes) {
+        this.caller = caller;
+        this.nodes = nodes;
+    }
+
+    GroupLag one(String group) {
+        return one(
+                caller.await(
+                        caller.coordinator(
+                                group,
+                                new DescribeGroup.Request(group),
+                                caller.requestDeadline())));
+    }
+
+    GroupLag one(DescribeGroup.Response group) {
+        return lags(List.of(group)).get(0);
+    }
+
+    List<GroupLag> all() {
+        return all(group -> true);
+    }
+
+    /** The furthest behind first; without groups that vanish or move meanwhile. */
+    List<GroupLag> all(Predicate<ListGroups.Group> wanted) {
+        Map<String, DescribeGroup.Response> groups = new TreeMap<>();
+        var lists = nodes.ask(new ListGroups.Request());
+        nodes.members().stream()
+                .filter(node -> node.state().equals("up") && !lists.containsKey(node))
+                .forEach(node -> incomplete.add(node.id()));
+        lists.forEach((node, listed) ->
+                describe(node, listed.groups().stream().filter(wanted).toList())
+                        .forEach(group -> groups.put(group.group(), group)));
+        record Ranked(GroupLag lag, long waitingMs, long records) {}
+        return lags(groups.values()).stream()
+                .map(lag -> new Ranked(lag, lag.waitingMs(), lag.records()))
+                .sorted(
+                        Comparator.comparingLong(Ranked::waitingMs)
+                                .thenComparingLong(Ranked::records)
+                                .reversed())
+                .map(Ranked::lag)
+                .toList();
+    }
+
+    /**
+     * By name. The groups of a broker that cannot estimate them, such as an older one, are
+     * irregular.
+     */
+    List<LagEstimate> estimates(Optional<String> topic, boolean inTime) {
+        Map<DescribeCluster.Node, ListGroupLags.Response> answers = totals(topic);
+        Map<String, ListGroupLags.Group> totals = new HashMap<>();
+        answers.values()
+                .forEach(answer -> answer.groups().forEach(each -> totals.put(each.group(), each)));
+        Map<PartitionOffset, DescribeLag.Lag> known =
+                inTime
+                        ? lagsAt(totals.values().stream().flatMap(each -> each.behind().stream()))
+                        : Map.of();
+        long nowMs = System.currentTimeMillis();
+        Map<String, LagEstimate> estimates = new TreeMap<>();
+        nodes.ask(new ListGroups.Request())
+                .forEach((node, listed) -> {
+                    for (ListGroups.Group group : listed.groups()) {
+                        ListGroupLags.Group total = totals.get(group.group());
+                        if (total != null) {
+                            long oldestMs =
+                                    total.behind().stream()
+                                            .map(known::get)
+                                            .filter(Objects::nonNull)
+                                            .flatMapToLong(lag -> lag.nextMs().stream())
+                                            .min()
+                                            .orElse(nowMs);
+                            estimates.put(
+                                    group.group(),
+                                    new LagEstimate(
+                                            group,
+                                            total.records(),
+                                            Math.max(0, nowMs - oldestMs),
+                                            total.irregular(),
+                                            total.committedAtMs()));
+                        } else if (topic.isEmpty() || !answers.containsKey(node)) {
+                            estimates.put(
+                                    group.group(),
+                                    new LagEstimate(group, 0, 0, !answers.containsKey(node), 0));
+                        }
+                    }
+                });
+        return List.copyOf(estimates.values());
+    }
+
+    private Map<DescribeCluster.Node, ListGroupLags.Response> totals(Optional<String> topic) {
+        try {
+            return nodes.ask(new ListGroupLags.Request(topic));
+        } catch (MlogException noneAnswered) {
+            return Map.of();
+        }
+    }
+
+    /** The number of listed groups that the caller may not describe. */
+    int denied() {
+        return denied;
+    }
+
+    /** The ids of the nodes whose groups {@link #all} may lack. */
+    Set<String> incomplete() {
+        return incomplete;
+    }
+
+    private List<DescribeGroup.Response> describe(
+            DescribeCluster.Node node, List<ListGroups.Group> groups) {
+        List<DescribeGroup.Response> found = new ArrayList<>();
+        for (List<ListGroups.Group> some : Chunks.of(groups, GROUPS_AT_ONCE)) {
+            for (var asked :
+                    some.stream()
+                            .map(each -> nodes.send(node, new DescribeGroup.Request(each.group())))
+                            .toList()) {
+                try {
+                    found.add(caller.await(asked));
+                } catch (MlogException e) {
+                    if (e.code() == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+                        denied++;
+                    } else if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+                        incomplete.add(node.id());
+                    }
+                    if (e.code() == ErrorCode.BROKER_NOT_AVAILABLE) {
+                        return found;
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private List<GroupLag> lags(Collection<DescribeGroup.Response> groups) {
+        List<ShareLag> shares =
+                new ShareQuery(caller, nodes)
+                        .run(groups.stream().filter(ShareProgress::appliesTo).toList());
+        Map<String, Integer> counts = partitionCounts(groups.stream().flatMap(GroupLags::topics));
+        long askedMs = System.currentTimeMillis();
+        Map<PartitionOffset, DescribeLag.Lag> known =
+                lagsAt(
+                        Stream.concat(
+                                groups.stream()
+                                        .flatMap(group ->
+                                                Stream.concat(
+                                                        offsets(group),
+                                                        uncommitted(group, counts))),
+                                shares.stream().flatMap(share -> share.offsets(askedMs))));
+        long nowMs = System.currentTimeMillis();
+        return Stream.concat(
+                        groups.stream()
+                                .filter(group -> !ShareProgress.appliesTo(group))
+                                .map(group -> lag(group, uncommitted(group, counts), known, nowMs)),
+                        shares.stream().map(share -> share.complete(known, nowMs)))
+                .toList();
+    }
+
+    Map<PartitionOffset, DescribeLag.Lag> lagsAt(Stream<PartitionOffset> offsets) {
+        Map<PartitionOffset, DescribeLag.Lag> known = new HashMap<>();
+        for (List<PartitionOffset> some :
+                Chunks.of(offsets.distinct().toList(), DescribeLag.MAX_OFFSETS)) {
+            nodes.ask(new DescribeLag.Request(some))
+                    .values()
+                    .forEach(answer -> answer.lags().forEach(lag -> known.put(lag.at(), lag)));
+        }
+        return known;
+    }
+
+    /** Omits the topics that cannot be described now, such as deleted ones. */
+    Map<String, Integer> partitionCounts(Stream<String> topics) {
+        Map<String, Integer> counts = new ConcurrentHashMap<>();
+        Deadline deadline = Deadline.in(ClusterQueries.NODE_MS, caller.clock());
+        for (List<String> some : Chunks.of(topics.distinct().toList(), GROUPS_AT_ONCE)) {
+            some.stream()
+                    .map(name ->
+                            caller.topic(name, false, deadline)
+                                    .thenAccept(
+                                            topic -> counts.put(name, topic.partitions().size())))
+                    .toList()
+                    .forEach(described ->
+                            caller.await(described.handle((done, failure) -> failure == null)));
+        }
+        return counts;
+    }
+
+    private static Stream<String> topics(DescribeGroup.Response group) {
+        return ShareProgress.appliesTo(group) || ReplayGroups.contains(group.group())
+                ? Stream.empty()
+                : Stream.concat(
+                                group.offsets().stream().map(DescribeGroup.Offset::partition),
+                                group.members().stream()
+                                        .flatMap(member -> member.assigned().stream()))
+                        .map(TopicPartition::topic)
+                        .distinct();
+    }
+
+    /** The first offset of each partition of the group's topics that has no commit. */
+    private static Stream<PartitionOffset> uncommitted(
+            DescribeGroup.Response group, Map<String, Integer> counts) {
+        Set<TopicPartition> committed =
+                group.offsets().stream()
+                        .map(DescribeGroup.Offset::partition)
+                        .collect(Collectors.toSet());
+        return topics(group)
+                .flatMap(topic -> starts(topic, counts))
+                .filter(each -> !committed.contains(each.topicPartition()));
+    }
+
+    static Stream<PartitionOffset> starts(String topic, Map<String, Integer> counts) {
+        return IntStream.range(0, counts.getOrDefault(topic, 0))
+                .mapToObj(partition -> new PartitionOffset(topic, partition, 0));
+    }
+
+    private static GroupLag lag(
+            DescribeGroup.Response group,
+            Stream<PartitionOffset> uncommitted,
+            Map<PartitionOffset, DescribeLag.Lag> known,
+            long nowMs) {
+        Stream<DescribeLag.Lag> withoutCommit =
+                uncommitted
+                        .map(known::get)
+                        .filter(lag -> lag != null && lag.records() > 0)
+                        .map(lag ->
+                                new DescribeLag.Lag(
+                                        lag.at(),
+                                        lag.start(),
+                                        lag.end(),
+                                        0,
+                                        OptionalLong.empty(),
+                                        false,
+                                        lag.gaps(),
+                                        lag.readOnly()));
+        return new GroupLag(
+                group,
+                Stream.concat(
+                                offsets(group).map(known::get).filter(Objects::nonNull),
+                                withoutCommit)
+                        .collect(Collectors.toMap(lag -> lag.at().topicPartition(), lag -> lag)),
+                nowMs);
+    }
+
+    private static Stream<PartitionOffset> offsets(DescribeGroup.Response group) {
+        return group.offsets().stream()
+                .map(each ->
+                        new PartitionOffset(
+                                each.partition().topic(),
+                                each.partition().partition(),
+                                each.offset()));
+    }
+}
