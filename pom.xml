@@ -94,6 +94,10 @@
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Version 3 needs Jackson 3. -->
     <networknt.version>2.0.8</networknt.version>
+    <nimbus.oauth.version>11.39</nimbus.oauth.version>
+    <nimbus.jose.version>10.10</nimbus.jose.version>
+    <json-smart.version>2.6.1</json-smart.version>
+    <!-- Only for the OAuth login of Kafka's tools in the image. -->
     <jose4j.version>0.9.7</jose4j.version>
     <aws.version>2.61.10</aws.version>
     <!-- What Kafka's tools in the image load, in the versions that Kafka asks for. -->
@@ -160,6 +164,21 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${nimbus.oauth.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.jose.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.minidev</groupId>
+        <artifactId>json-smart</artifactId>
+        <version>${json-smart.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -28,6 +28,12 @@
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
     </dependency>
+    <!-- Only for an application that requests OAuth tokens through the client. -->
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>oauth2-oidc-sdk</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The examples of docs/reference/json-rpc.md are compared as trees. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -77,8 +77,8 @@
   {{- end -}}
   {{- $_ = set $secrets $setting $source -}}
 {{- end -}}
-{{- $confidential := list "cluster-key" "jaas-users" "metrics-token" "oauth-client-secret" "remote-access-key"
-  "remote-secret-key" "tls-ca-password" "tls-key-password" -}}
+{{- $confidential := list "cluster-key" "jaas-users" "metrics-token" "oauth-cli-client-secret" "oauth-client-secret"
+  "remote-access-key" "remote-secret-key" "tls-ca-password" "tls-key-password" -}}
 {{- range $setting, $value := .Values.settings -}}
   {{- $plainName := regexReplaceAll "[_.]" (lower $setting) "-" -}}
   {{- if and (has $plainName $confidential) (not (kindIs "invalid" $value)) -}}

@@ -60,16 +60,19 @@ final class TokenEndpoint implements Supplier<String> {
         if (token.isEmpty() || now - requestedNanos >= renewAfterNanos) {
             try {
                 Tokens tokens =
-                        Tokens.request(
+                        Tokens.ofClientCredentials(
                                 new ProviderHttp(this::tls, TIMEOUT_MS),
-                                uri().toString(),
-                                Optional.of(authorization()),
-                                form());
+                                uri(),
+                                authorization(),
+                                parameters());
                 token = tokens.access();
                 lifetimeNanos = TimeUnit.SECONDS.toNanos(tokens.lifetimeSeconds());
 
                 requestedNanos = now;
                 renewAfterNanos = lifetimeNanos / 2;
+            } catch (NoClassDefFoundError e) {
+                throw url.refused(
+                        "a token endpoint needs an optional library: add the dependency com.nimbusds:oauth2-oidc-sdk");
             } catch (IOException e) {
                 long ageNanos = nanoTime.getAsLong() - requestedNanos;
                 // The other connections must not each wait for the same failure.
@@ -105,11 +108,7 @@ final class TokenEndpoint implements Supplier<String> {
         if (encodesCredentials()) {
             link.put(URL_ENCODE, "true");
         }
-        form().forEach((name, value) -> {
-            if (!name.equals("grant_type")) {
-                link.put("sasl.oauthbearer." + name, value);
-            }
-        });
+        parameters().forEach((name, value) -> link.put("sasl.oauthbearer." + name, value));
         // These are librdkafka's form and the Java client's.
         List<String> extensions = new ArrayList<>();
         properties.find(EXTENSIONS).ifPresent(all -> extensions.add(all.text()));
@@ -179,8 +178,8 @@ final class TokenEndpoint implements Supplier<String> {
         return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
     }
 
-    private Map<String, String> form() {
-        Map<String, String> form = new HashMap<>(Map.of("grant_type", "client_credentials"));
+    private Map<String, String> parameters() {
+        Map<String, String> form = new HashMap<>();
         properties
                 .find("sasl.oauthbearer.scope")
                 .or(() -> jaas.find("scope", "oauth.scope"))

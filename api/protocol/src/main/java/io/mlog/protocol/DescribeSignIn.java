@@ -1,5 +1,8 @@
 package io.mlog.protocol;
 
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * Returns the OpenID Connect provider at which a program can get a token. It needs no
  * authentication. A broker without {@code oauth-client-id} returns RESOURCE_NOT_FOUND.
@@ -17,6 +20,16 @@ public final class DescribeSignIn {
      *
      * @param clientId the ID of a public client
      * @param scopes separated by spaces
+     * @param audience the audience that the broker requires of a token
+     * @param parameters further parameters of the authorization request
+     * @param clientSecret for a provider that requires a secret of public clients
      */
-    public record Response(String issuer, String clientId, String scopes) implements RpcResponse {}
+    public record Response(
+            String issuer,
+            String clientId,
+            String scopes,
+            Optional<String> audience,
+            @OmitDefault Map<String, String> parameters,
+            Optional<String> clientSecret)
+            implements RpcResponse {}
 }

@@ -90,6 +90,20 @@ public final class IdentitySettings {
                             "The public client that mlog login uses. Defaults to oauth-client-id.")
                     .with(CLUSTER_WIDE);
 
+    public static final Setting<Secret> CLI_CLIENT_SECRET =
+            password(
+                            "oauth-cli-client-secret",
+                            "The secret of oauth-cli-client-id, which Google requires even of a public client. The broker gives it to every client, without authentication.")
+                    .with(INHERITED);
+
+    public static final Setting<List<String>> PARAMETERS =
+            list(
+                    "oauth-parameters",
+                    "[\\w.-]+=" + TEXT,
+                    "a name, = and a value",
+                    "NAME=VALUE",
+                    "Further parameters of the authorization requests of the console and mlog login, such as audience=mlog.");
+
     public static final Setting<List<String>> SCOPES =
             list(
                     "oauth-scopes",
@@ -168,7 +182,9 @@ public final class IdentitySettings {
                     CLIENT_ID,
                     CLIENT_SECRET,
                     CLI_CLIENT_ID,
+                    CLI_CLIENT_SECRET,
                     SCOPES,
+                    PARAMETERS,
                     KUBERNETES_AUDIENCE,
                     KUBERNETES_API,
                     KUBERNETES_CREDENTIALS,

@@ -6,8 +6,10 @@ import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.services.text.Redaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -51,9 +53,16 @@ public record TokenConfig(
     /**
      * The clients at {@code oauth-issuer}.
      *
+     * @param cliSecret published to every client
      * @param scopes separated by spaces
      */
-    public record Client(String id, Optional<Secret> secret, String cliId, String scopes) {}
+    public record Client(
+            String id,
+            Optional<Secret> secret,
+            String cliId,
+            Optional<Secret> cliSecret,
+            String scopes,
+            Map<String, String> parameters) {}
 
     /** The prefixes that belong to the issuers other than {@code oauth-issuer}. */
     public List<String> reservedPrefixes() {
@@ -107,6 +116,9 @@ public record TokenConfig(
             for (Setting<?> setting :
                     List.of(
                             IdentitySettings.GROUPS_CLAIM,
+                            IdentitySettings.GROUPS_SEPARATOR,
+                            IdentitySettings.PARAMETERS,
+                            IdentitySettings.CLI_CLIENT_SECRET,
                             IdentitySettings.USER_PREFIX,
                             IdentitySettings.OTHER_ISSUERS,
                             IdentitySettings.CLIENT_ID)) {
@@ -170,12 +182,44 @@ public record TokenConfig(
         refuseIf(
                 id.isEmpty() && (secret.isPresent() || cliId.isPresent()),
                 "oauth-client-secret and oauth-cli-client-id require oauth-client-id");
+        Optional<Secret> cliSecret = values.find(IdentitySettings.CLI_CLIENT_SECRET);
+        refuseIf(
+                cliSecret.isPresent()
+                        && (cliId.isEmpty()
+                                || cliId.equals(id)
+                                || cliSecret.map(Secret::text).equals(secret.map(Secret::text))),
+                "the broker publishes oauth-cli-client-secret, so it must not be the console's secret: create a client for mlog login, and set oauth-cli-client-id");
+        Map<String, String> parameters = parameters(values);
+        refuseIf(
+                id.isEmpty() && !parameters.isEmpty(), "oauth-parameters requires oauth-client-id");
         Set<String> scopes = new LinkedHashSet<>(List.of("openid", "profile"));
         values.find(IdentitySettings.SCOPES)
                 .orElse(List.of())
                 .forEach(words -> scopes.addAll(List.of(words.split(" +", -1))));
-        return id.map(
-                given -> new Client(given, secret, cliId.orElse(given), String.join(" ", scopes)));
+        return id.map(given ->
+                new Client(
+                        given,
+                        secret,
+                        cliId.orElse(given),
+                        cliSecret,
+                        String.join(" ", scopes),
+                        parameters));
+    }
+
+    private static Map<String, String> parameters(SettingValues values) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String given : values.find(IdentitySettings.PARAMETERS).orElse(List.of())) {
+            String[] parts = given.split("=", 2);
+            refuseIf(
+                    parts[0].matches(
+                            "client_.*|scope|redirect_uri|response_(type|mode)|state|nonce|code_challenge.*|request(_uri)?"),
+                    "oauth-parameters must not set %s, which belongs to the sign-in itself: remove it"
+                            .formatted(parts[0]));
+            refuseIf(
+                    parameters.put(parts[0], parts[1]) != null,
+                    "oauth-parameters has %s twice: remove one".formatted(parts[0]));
+        }
+        return Map.copyOf(parameters);
     }
 
     private static Kubernetes kubernetes(SettingValues values, String audience) {

@@ -28,6 +28,7 @@ import io.mlog.services.security.SecurityReport;
 import io.mlog.services.security.SecurityService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -151,7 +152,12 @@ final class SecurityHandler {
         return security.signInClient()
                 .map(client ->
                         new DescribeSignIn.Response(
-                                client.issuer(), client.clientId(), client.scopes()))
+                                client.issuer(),
+                                client.clientId(),
+                                client.scopes(),
+                                Optional.of(client.audience()),
+                                client.parameters(),
+                                client.clientSecret()))
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.RESOURCE_NOT_FOUND,

@@ -141,6 +141,7 @@ class SettingsTest {
         expected.put("tls-ca-password", "(secret)");
         expected.put("jaas-users", "(secret)");
         expected.replace("oauth-client-secret", "(secret)");
+        expected.replace("oauth-cli-client-secret", "(secret)");
         expected.put("remote-access-key", "(secret)");
         expected.replace("remote-secret-key", "(secret)");
         expected.put("listeners", given.get("listeners") + ",PLAINTEXT://" + broker.address());
@@ -302,6 +303,9 @@ class SettingsTest {
         given.put("oauth-client-id", "console");
         given.put("oauth-client-secret", "of-the-console");
         given.put("oauth-cli-client-id", "commands");
+        given.put("oauth-cli-client-secret", "of-the-commands");
+        given.put("oauth-parameters", "audience=mlog");
+        given.put("oauth-groups-separator", ";");
         given.put("oauth-scopes", "offline_access");
         given.put("kubernetes-audience", "mlog");
         given.put("kubernetes-api", "https://127.0.0.1:1");

@@ -1,14 +1,16 @@
 package io.mlog.protocol.oauth;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.mlog.model.ScramMechanism;
+import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.oauth2.sdk.as.AuthorizationServerMetadata;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthenticationMethod;
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderConfigurationRequest;
 import java.io.IOException;
-import java.util.Base64;
+import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import net.minidev.json.JSONObject;
 
 /**
  * The endpoints in an issuer's OpenID Connect discovery document. Each is {@link
@@ -23,6 +25,8 @@ public record Provider(String issuer, Map<String, String> endpoints, boolean tak
     public static final String TOKEN = "token_endpoint";
     public static final String REVOCATION = "revocation_endpoint";
 
+    private static final List<String> ENDPOINTS =
+            List.of(KEYS, AUTHORIZATION, DEVICE, TOKEN, REVOCATION);
     private static final int MAX_URL_CHARS = 2000;
 
     /** Requests the document of an issuer, which must name that issuer. Blocks. */
@@ -42,48 +46,51 @@ public record Provider(String issuer, Map<String, String> endpoints, boolean tak
     /** Requests the document below a URL, whatever issuer it names. Blocks. */
     public static Provider read(ProviderHttp http, String url, Optional<String> authorization)
             throws IOException {
-        Map<?, ?> document =
+        JSONObject document =
                 ProviderHttp.object(
                         http.get(
-                                url.replaceFirst("/$", "") + "/.well-known/openid-configuration",
+                                url.replaceFirst("/$", "")
+                                        + OIDCProviderConfigurationRequest
+                                                .OPENID_PROVIDER_WELL_KNOWN_PATH,
                                 authorization));
-        if (!(document.get("issuer") instanceof String issuer)
-                || !issuer.matches("[ -~]{1," + MAX_URL_CHARS + "}")) {
+        // The library rejects the whole document for a fault in a field that mlog does not use.
+        document.keySet()
+                .removeIf(name ->
+                        !ENDPOINTS.contains(name)
+                                && !name.matches("issuer|token_endpoint_auth_methods_supported"));
+        AuthorizationServerMetadata metadata;
+        try {
+            metadata = AuthorizationServerMetadata.parse(document);
+        } catch (ParseException | IllegalArgumentException e) {
+            throw ProviderHttp.invalid("the discovery document", e);
+        }
+        String issuer = metadata.getIssuer().getValue();
+        if (issuer.length() > MAX_URL_CHARS) {
             throw new IOException("the discovery document has no valid issuer");
         }
         Map<String, String> endpoints = new HashMap<>();
-        for (String name : List.of(KEYS, AUTHORIZATION, DEVICE, TOKEN, REVOCATION)) {
+        for (String name : ENDPOINTS) {
             if (document.get(name) instanceof String endpoint
                     && endpoint.length() <= MAX_URL_CHARS
                     && ProviderHttp.isSecure(endpoint)) {
                 endpoints.put(name, endpoint);
             }
         }
+        List<ClientAuthenticationMethod> methods = metadata.getTokenEndpointAuthMethods();
         return new Provider(
                 issuer,
                 Map.copyOf(endpoints),
-                !(document.get("token_endpoint_auth_methods_supported") instanceof List<?> methods)
-                        || methods.contains("client_secret_basic"));
+                methods == null
+                        || methods.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC));
     }
 
     /** The URL of one of the endpoints that this class names. */
-    public String endpoint(String name) throws IOException {
+    public URI endpoint(String name) throws IOException {
         String url = endpoints.get(name);
         if (url == null) {
             throw new IOException(
                     "the provider's discovery document has no " + name + " with https");
         }
-        return url;
-    }
-
-    /** The fields that bind a request to a verifier, by PKCE (RFC 7636). */
-    public static Map<String, String> challengeOf(String verifier) {
-        return Map.of(
-                "code_challenge_method",
-                "S256",
-                "code_challenge",
-                Base64.getUrlEncoder()
-                        .withoutPadding()
-                        .encodeToString(ScramMechanism.SHA_256.hash(verifier.getBytes(UTF_8))));
+        return URI.create(url);
     }
 }

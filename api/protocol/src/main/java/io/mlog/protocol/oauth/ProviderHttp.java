@@ -2,8 +2,10 @@ package io.mlog.protocol.oauth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.model.MlogException;
-import io.mlog.protocol.JsonTree;
+import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.oauth2.sdk.Request;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.util.JSONObjectUtils;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,27 +14,25 @@ import java.net.HttpURLConnection;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import net.minidev.json.JSONObject;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP requests to an identity provider, each with a limit on its time and on the size of its
- * response. No error contains a token or more of a response than its OAuth error. Any thread;
- * blocks.
+ * response, which the OAuth library's own HTTP client lacks. No error contains a token or more of a
+ * response than its OAuth error. Any thread; blocks.
  */
 public final class ProviderHttp {
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
@@ -102,36 +102,46 @@ public final class ProviderHttp {
                 "(?i)https://[!-~]+|http://(localhost|127\\.0\\.0\\.1)(:\\d+)?(/[!-~]*)?");
     }
 
-    /** The fields as a form, or as the query of a URL. */
-    public static String encoded(Map<String, String> fields) {
-        return new TreeMap<>(fields)
-                .entrySet().stream()
-                        .map(field ->
-                                field.getKey() + "=" + URLEncoder.encode(field.getValue(), UTF_8))
-                        .collect(Collectors.joining("&"));
-    }
-
     /** Returns the body. A request with an Authorization header follows no redirect. */
     public String get(String url, Optional<String> authorization) throws IOException {
         return send(url, authorization, null);
     }
 
-    /** Posts a form, and returns the JSON object of the response. */
-    public Map<?, ?> post(String url, Optional<String> authorization, Map<String, String> form)
-            throws IOException {
-        return object(send(url, authorization, encoded(form).getBytes(UTF_8)));
+    /** Posts the form of a request, and returns the JSON object of the response. */
+    public JSONObject post(Request request) throws IOException {
+        return post(serialized(request));
+    }
+
+    JSONObject post(HTTPRequest request) throws IOException {
+        return object(
+                send(
+                        request.getURL().toString(),
+                        Optional.ofNullable(request.getAuthorization()),
+                        request.getBody().getBytes(UTF_8)));
+    }
+
+    static HTTPRequest serialized(Request request) throws IOException {
+        try {
+            return request.toHTTPRequest();
+        } catch (RuntimeException e) {
+            // Its message can quote a part of a password.
+            throw new IOException("the URL is invalid");
+        }
     }
 
     /** An empty body is an empty object. */
-    static Map<?, ?> object(String json) throws IOException {
+    static JSONObject object(String json) throws IOException {
         try {
-            if (JsonTree.parse(json.isBlank() ? "{}" : json) instanceof Map<?, ?> fields) {
-                return fields;
-            }
-        } catch (MlogException e) {
+            return JSONObjectUtils.parse(json.isBlank() ? "{}" : json);
+        } catch (ParseException e) {
             // Its message can quote a token.
+            throw new IOException("the response is not JSON");
         }
-        throw new IOException("the response is not JSON");
+    }
+
+    /** The error for a response that the OAuth library cannot parse. */
+    public static IOException invalid(String what, Exception cause) {
+        return new IOException(what + " is invalid: " + shown(cause.getMessage()));
     }
 
     private String send(String url, Optional<String> authorization, byte @Nullable [] form)

@@ -7,6 +7,7 @@ import io.mlog.broker.security.SingleSignOn;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
+import io.mlog.protocol.oauth.OAuthClient;
 import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.services.http.Http.Response;
 import java.net.URLEncoder;
@@ -86,7 +87,7 @@ final class SignInPages {
         }
         String cookie = logins.cookie(head, COOKIE).orElse("");
         Matcher parts = COOKIE_VALUE.matcher(cookie);
-        SingleSignOn.Attempt attempt = attempt(head, cookie);
+        OAuthClient.Attempt attempt = attempt(head, cookie);
         byte[] state = head.uri().parameter("state").orElse("").getBytes(UTF_8);
         if (!parts.matches()
                 || !MessageDigest.isEqual(state, attempt.state().getBytes(UTF_8))
@@ -99,7 +100,7 @@ final class SignInPages {
                     .now();
         }
         String next = new String(Base64.getUrlDecoder().decode(parts.group(2)), UTF_8);
-        Optional<String> code = head.uri().parameter("code");
+        Optional<String> code = head.uri().parameter("code").filter(given -> !given.isBlank());
         if (code.isEmpty()) {
             return rejected(
                             head,
@@ -125,8 +126,8 @@ final class SignInPages {
                 .exceptionally(failure -> failed(head, next, failure));
     }
 
-    private SingleSignOn.Attempt attempt(RequestHead head, String cookie) {
-        return new SingleSignOn.Attempt(
+    private OAuthClient.Attempt attempt(RequestHead head, String cookie) {
+        return new OAuthClient.Attempt(
                 ownUrl.apply(head) + Page.SIGNED_IN.path,
                 derived("state", cookie),
                 derived("nonce", cookie),

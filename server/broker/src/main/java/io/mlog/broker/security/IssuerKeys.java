@@ -1,5 +1,14 @@
 package io.mlog.broker.security;
 
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.JWKSetCacheRefreshEvaluator;
+import com.nimbusds.jose.jwk.source.JWKSetSource;
+import com.nimbusds.jose.jwk.source.RateLimitedJWKSetSource;
+import com.nimbusds.jose.jwk.source.RefreshAheadCachingJWKSetSource;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.mlog.config.SettingFile;
 import io.mlog.config.TokenConfig;
 import io.mlog.config.TrustedCertificates;
@@ -9,8 +18,12 @@ import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.text.Redaction;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
+import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,17 +31,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
-import org.jose4j.jwk.JsonWebKey;
-import org.jose4j.jwk.JsonWebKeySet;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The signing keys at a token issuer's URL, and its endpoints if it was discovered. A thread loads
- * them in the background, so a token with a known key never waits for the issuer. While the issuer
- * fails, the last keys stay valid. Any thread; guarded by its monitor.
+ * The signing keys at a token issuer's URL, and its endpoints if it was discovered. The library
+ * caches them and refreshes them in the background. Its cache blocks while it is empty or is forced
+ * to reload, so only a thread of this class makes those calls, and a token with a known key never
+ * waits for the issuer. While the issuer fails, the last keys stay valid. Any thread; guarded by
+ * its monitor.
  */
 final class IssuerKeys implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
@@ -37,24 +49,28 @@ final class IssuerKeys implements AutoCloseable {
     /** A load has two requests, whose timeout does not cover a name lookup. */
     private static final long LOAD_TIMEOUT_MS = 11_000;
 
-    private static final int MAX_KEYS = 100;
+    static final int MAX_KEYS = 100;
 
     private static final long REFRESH_MS = 300_000;
+
+    /** An expired cache would block every token, so the cache is refreshed long before that. */
+    private static final long CACHE_MS = TimeUnit.DAYS.toMillis(36_500);
 
     /** Tokens with unknown keys make the broker ask the issuer no more often. */
     private static final long MIN_INTERVAL_MS = 10_000;
 
     private final String url;
     private final LongSupplier nanoTime;
-    private final Source source;
-    private Loaded loaded = new Loaded(List.of(), Optional.empty());
+    private final JWKSetSource<SecurityContext> cache;
+    private volatile boolean hasKeys;
+    private volatile Optional<Provider> provider = Optional.empty();
     private CompletableFuture<?> loading = CompletableFuture.completedFuture(null);
-    private CompletableFuture<Boolean> nextRefresh = new CompletableFuture<>();
+    private CompletableFuture<Boolean> retry = new CompletableFuture<>();
     private long begunNanos;
     private String problem = "";
     private boolean closed;
 
-    private record Loaded(List<JsonWebKey> keys, Optional<Provider> provider) {}
+    private record Loaded(List<JWK> keys, Optional<Provider> provider) {}
 
     private interface Source {
         Loaded load() throws IOException;
@@ -63,8 +79,43 @@ final class IssuerKeys implements AutoCloseable {
     private IssuerKeys(String url, LongSupplier nanoTime, Source source) {
         this.nanoTime = nanoTime;
         this.url = url;
-        this.source = source;
+        this.cache =
+                new RefreshAheadCachingJWKSetSource<>(
+                        new RateLimitedJWKSetSource<>(new Requests(source), MIN_INTERVAL_MS, null),
+                        CACHE_MS,
+                        LOAD_TIMEOUT_MS,
+                        CACHE_MS - REFRESH_MS - LOAD_TIMEOUT_MS,
+                        true,
+                        null);
         load();
+    }
+
+    /** Makes the cache's requests to the issuer, and records their outcome. */
+    private final class Requests implements JWKSetSource<SecurityContext> {
+        private final Source source;
+
+        Requests(Source source) {
+            this.source = source;
+        }
+
+        @Override
+        public JWKSet getJWKSet(
+                JWKSetCacheRefreshEvaluator refresh, long nowMs, @Nullable SecurityContext context)
+                throws KeySourceException {
+            try {
+                Loaded loaded = source.load();
+                provider = loaded.provider();
+                hasKeys = true;
+                noteProblem("");
+                return new JWKSet(loaded.keys());
+            } catch (IOException | RuntimeException e) {
+                noteProblem(describe(e));
+                throw new KeySourceException(e);
+            }
+        }
+
+        @Override
+        public void close() {}
     }
 
     /** The keys at a URL. */
@@ -85,7 +136,10 @@ final class IssuerKeys implements AutoCloseable {
                 () -> {
                     Provider provider = Provider.discover(http, issuer);
                     return new Loaded(
-                            parse(http.get(provider.endpoint(Provider.KEYS), Optional.empty())),
+                            parse(
+                                    http.get(
+                                            provider.endpoint(Provider.KEYS).toString(),
+                                            Optional.empty())),
                             Optional.of(provider));
                 });
     }
@@ -115,26 +169,48 @@ final class IssuerKeys implements AutoCloseable {
                 () -> ProviderHttp.trusting(TrustedCertificates.of(ca, "")), REQUEST_TIMEOUT_MS);
     }
 
-    private static List<JsonWebKey> parse(String json) throws IOException {
-        List<JsonWebKey> keys;
+    /**
+     * Skips the keys that it cannot read, as RFC 7517 advises. The library would reject them all.
+     */
+    static List<JWK> parse(String json) throws IOException {
+        Map<String, Object>[] listed;
         try {
-            keys = new JsonWebKeySet(json).getJsonWebKeys();
-        } catch (JoseException | ClassCastException e) {
+            listed =
+                    Objects.requireNonNull(
+                            JSONObjectUtils.getJSONObjectArray(
+                                    JSONObjectUtils.parse(json), "keys"));
+        } catch (ParseException | RuntimeException e) {
             throw new IOException("the response is not a JSON Web Key Set", e);
         }
-        if (keys.size() > MAX_KEYS) {
+        if (listed.length > MAX_KEYS) {
             throw new IOException("the response has more than " + MAX_KEYS + " keys");
+        }
+        List<JWK> keys = new ArrayList<>();
+        for (Map<String, Object> key : listed) {
+            try {
+                keys.add(JWK.parse(key));
+            } catch (ParseException | RuntimeException e) {
+                LOG.debug("skipping a key of an identity provider that cannot be read");
+            }
         }
         return keys;
     }
 
-    synchronized List<JsonWebKey> keys() {
-        return loaded.keys();
+    List<JWK> keys() {
+        return hasKeys ? cached(JWKSetCacheRefreshEvaluator.noRefresh()) : List.of();
+    }
+
+    private List<JWK> cached(JWKSetCacheRefreshEvaluator refresh) {
+        try {
+            return cache.getJWKSet(refresh, System.currentTimeMillis(), null).getKeys();
+        } catch (KeySourceException e) {
+            return List.of(); // Either the problem is recorded, or no request was due.
+        }
     }
 
     /** Empty before the first success, and for keys that were not discovered. */
-    synchronized Optional<Provider> provider() {
-        return loaded.provider();
+    Optional<Provider> provider() {
+        return provider;
     }
 
     /** Reports the failure of the last load, and returns whether there is one. */
@@ -142,7 +218,7 @@ final class IssuerKeys implements AutoCloseable {
         if (problem.isEmpty()) {
             return false;
         }
-        if (loaded.keys().isEmpty()) {
+        if (!hasKeys) {
             report.broker(
                     FindingReport.Level.WARNING,
                     FindingCause.PROVIDER_UNREACHABLE,
@@ -179,51 +255,40 @@ final class IssuerKeys implements AutoCloseable {
         if (closed || !loading.isDone()) {
             return;
         }
-        nextRefresh.cancel(false);
         begunNanos = nanoTime.getAsLong();
-        CompletableFuture<Loaded> fetched = new CompletableFuture<>();
-        Thread thread = Thread.ofVirtual().name("mlog-oauth-keys").start(() -> fetch(fetched));
         loading =
-                fetched.orTimeout(LOAD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                        .handle((found, failure) -> {
-                            if (failure instanceof TimeoutException) {
-                                thread.interrupt();
+                CompletableFuture.runAsync(
+                                () -> cached(JWKSetCacheRefreshEvaluator.forceRefresh()),
+                                Thread.ofVirtual().name("mlog-oauth-keys")::start)
+                        .orTimeout(LOAD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                        .handle((_, failure) -> {
+                            if (failure == null) {
+                                retryAfterFailure();
+                            } else {
+                                noteProblem(describe(failure));
                             }
-                            return ended(found, failure);
+                            return true;
                         });
     }
 
-    private void fetch(CompletableFuture<Loaded> fetched) {
-        try {
-            fetched.complete(source.load());
-        } catch (IOException | RuntimeException e) {
-
-            fetched.completeExceptionally(e);
+    /** {@code now} is empty after a success. */
+    private synchronized void noteProblem(String now) {
+        if (!closed && !now.isEmpty() && !now.equals(problem)) {
+            LOG.warn("cannot load the keys for tokens from {}: {}", Redaction.ofUrl(url), now);
         }
+        problem = now;
+        retryAfterFailure();
     }
 
-    private synchronized boolean ended(@Nullable Loaded found, @Nullable Throwable failure) {
-        String before = problem;
-        problem = failure == null ? "" : describe(failure);
-        if (found != null) {
-            loaded = found;
-        }
-        if (!closed) {
-            if (!problem.isEmpty() && !problem.equals(before)) {
-                LOG.warn(
-                        "cannot load the keys for tokens from {}: {}",
-                        Redaction.ofUrl(url),
-                        problem);
-            }
-            nextRefresh =
+    /** The cache would repeat a failed request only for the next token. */
+    private synchronized void retryAfterFailure() {
+        retry.cancel(false);
+        if (!closed && !problem.isEmpty()) {
+            retry =
                     new CompletableFuture<Boolean>()
-                            .completeOnTimeout(
-                                    true,
-                                    problem.isEmpty() ? REFRESH_MS : MIN_INTERVAL_MS,
-                                    TimeUnit.MILLISECONDS);
-            nextRefresh.thenRun(this::load);
+                            .completeOnTimeout(true, MIN_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            retry.thenRun(this::load);
         }
-        return problem.isEmpty();
     }
 
     private String describe(Throwable failure) {
@@ -248,8 +313,15 @@ final class IssuerKeys implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        nextRefresh.cancel(false);
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            retry.cancel(false);
+        }
+        try {
+            cache.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

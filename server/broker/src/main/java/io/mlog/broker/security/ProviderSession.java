@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One browser's sign-in at the identity provider. Its requests renew the user's groups with the
- * refresh token, from half of the access token's lifetime on. It ends when the provider rejects
- * that, or when the access token has expired and cannot be renewed. Any thread; guarded by its
- * monitor.
+ * refresh token, from half of its token's lifetime on. It ends when the provider rejects that, or
+ * when that token has expired and cannot be renewed. Any thread; guarded by its monitor.
  */
 public final class ProviderSession {
     /**

@@ -74,7 +74,8 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
         schemasTopic(SchemaSettings.topicInUse(broker.settings()));
         this.loginMemory = new LoginMemory(memory);
         this.sharedNames = new SharedNames(config, this::hasPassword, nowMs);
-        this.issuers = config.oauth().map(tokens -> new TrustedIssuers(tokens, sharedNames));
+        this.issuers =
+                config.oauth().map(tokens -> new TrustedIssuers(tokens, sharedNames, this::access));
         try {
             this.logins =
                     new Logins(

@@ -1,11 +1,12 @@
 package io.mlog.broker.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.mlog.config.Secret;
 import io.mlog.config.TokenConfig;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.oauth.OAuthClient;
+import io.mlog.protocol.oauth.OAuthClient.Attempt;
 import io.mlog.protocol.oauth.Provider;
 import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.protocol.oauth.Tokens;
@@ -14,9 +15,6 @@ import io.mlog.services.runtime.Workers;
 import io.mlog.services.runtime.Workers.OnFailure;
 import io.mlog.services.text.Redaction;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +46,7 @@ public final class SingleSignOn implements AutoCloseable {
 
     private final TokenConfig.Client client;
     private final String issuer;
+    private final String audience;
     private final TrustedIssuers issuers;
     private final IssuerKeys discovery;
     private final boolean ownsDiscovery;
@@ -66,8 +65,9 @@ public final class SingleSignOn implements AutoCloseable {
 
     private record Outage(String problem, long atMs) {}
 
-    /** The values that bind the two halves of one sign-in. */
-    public record Attempt(String redirectUri, String state, String nonce, String verifier) {}
+    private interface TokenRequest {
+        Tokens send(OAuthClient client) throws IOException;
+    }
 
     /** A verified response of the token endpoint. */
     record Grant(Exchange.Vouched vouched, Optional<String> refreshToken) {}
@@ -80,6 +80,7 @@ public final class SingleSignOn implements AutoCloseable {
             Workers workers) {
         this.client = config.client().orElseThrow();
         this.issuer = config.issuers().getFirst().name();
+        this.audience = config.issuers().getFirst().audience();
         this.issuers = issuers;
         this.ownsDiscovery = issuers.discovery().isEmpty();
         this.discovery =
@@ -90,7 +91,7 @@ public final class SingleSignOn implements AutoCloseable {
         this.forCodes = workers.bounded("mlog-sign-in-", THREADS, MAX_WAITING_CODES, OnFailure.LOG);
         this.forRefreshes =
                 workers.bounded("mlog-refresh-", THREADS, MAX_WAITING_REFRESHES, OnFailure.LOG);
-        if (List.of(client.id(), client.cliId()).contains(config.issuers().getFirst().audience())) {
+        if (!config.acceptsIdTokens() && List.of(client.id(), client.cliId()).contains(audience)) {
             LoggerFactory.getLogger(SingleSignOn.class)
                     .warn(
                             "oauth-audience equals the client ID, so only their claims separate ID tokens from access tokens: use another audience if the provider allows it");
@@ -99,29 +100,14 @@ public final class SingleSignOn implements AutoCloseable {
 
     /** The provider's page at which the browser signs in. */
     public CompletableFuture<String> authorizationUrl(Attempt attempt) {
-        Map<String, String> query = new HashMap<>(Provider.challengeOf(attempt.verifier));
-        query.putAll(
-                Map.of(
-                        "response_type",
-                        "code",
-                        "client_id",
-                        client.id(),
-                        "scope",
-                        client.scopes(),
-                        "redirect_uri",
-                        attempt.redirectUri,
-                        "state",
-                        attempt.state,
-                        "nonce",
-                        attempt.nonce));
         CompletableFuture<?> discovered =
                 discovery.provider().isPresent() || discovery.areCurrent()
                         ? CompletableFuture.completedFuture(true)
                         : discovery.loaded();
         return discovered.thenApply(_ -> {
             try {
-                String page = provider().endpoint(Provider.AUTHORIZATION);
-                return page + (page.contains("?") ? "&" : "?") + ProviderHttp.encoded(query);
+                return oauthClient()
+                        .authorizationUrl(attempt, client.scopes(), client.parameters());
             } catch (IOException e) {
                 throw unavailable(e);
             }
@@ -144,16 +130,8 @@ public final class SingleSignOn implements AutoCloseable {
                         ? CompletableFuture.failedFuture(busy())
                         : request(
                                 forCodes,
-                                Map.of(
-                                        "grant_type",
-                                        "authorization_code",
-                                        "code",
-                                        code,
-                                        "redirect_uri",
-                                        attempt.redirectUri,
-                                        "code_verifier",
-                                        attempt.verifier),
-                                Optional.of(attempt.nonce));
+                                oauth -> oauth.exchange(attempt, code),
+                                Optional.of(attempt.nonce()));
         return exchange.whenComplete((_, _) ->
                         codesOfHosts.computeIfPresent(
                                 host, (_, count) -> count == 1 ? null : count - 1))
@@ -161,14 +139,11 @@ public final class SingleSignOn implements AutoCloseable {
     }
 
     private CompletableFuture<Grant> refresh(String token) {
-        return request(
-                forRefreshes,
-                Map.of("grant_type", "refresh_token", "refresh_token", token),
-                Optional.empty());
+        return request(forRefreshes, oauth -> oauth.refresh(token), Optional.empty());
     }
 
     private CompletableFuture<Grant> request(
-            Executor threads, Map<String, String> grant, Optional<String> nonce) {
+            Executor threads, TokenRequest grant, Optional<String> nonce) {
         try {
             return CompletableFuture.supplyAsync(() -> verified(tokensFor(grant), nonce), threads);
         } catch (RejectedExecutionException full) {
@@ -176,26 +151,9 @@ public final class SingleSignOn implements AutoCloseable {
         }
     }
 
-    private Tokens tokensFor(Map<String, String> grant) {
+    private Tokens tokensFor(TokenRequest grant) {
         try {
-            Provider provider = provider();
-            Map<String, String> form = new HashMap<>(grant);
-            Optional<String> basic =
-                    client.secret()
-                            .filter(_ -> provider.takesBasic())
-                            .map(secret ->
-                                    URLEncoder.encode(client.id(), UTF_8)
-                                            + ":"
-                                            + URLEncoder.encode(secret.text(), UTF_8))
-                            .map(pair ->
-                                    "Basic "
-                                            + Base64.getEncoder()
-                                                    .encodeToString(pair.getBytes(UTF_8)));
-            if (basic.isEmpty()) {
-                form.put("client_id", client.id());
-                client.secret().ifPresent(secret -> form.put("client_secret", secret.text()));
-            }
-            Tokens tokens = Tokens.request(http, provider.endpoint(Provider.TOKEN), basic, form);
+            Tokens tokens = grant.send(oauthClient());
             outage = null;
             return tokens;
         } catch (IOException e) {
@@ -212,7 +170,9 @@ public final class SingleSignOn implements AutoCloseable {
     }
 
     private Grant verified(Tokens tokens, Optional<String> nonce) {
-        if (nonce.isEmpty() && tokens.isOpaque() && tokens.id().isEmpty()) {
+        if (nonce.isEmpty()
+                && !tokens.isAccessTokenFor(issuer, audience)
+                && tokens.id().isEmpty()) {
             // OpenID Connect allows this, and the session lasts until its ID token expires.
             throw new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT, "the refresh has returned no ID token");
@@ -230,12 +190,19 @@ public final class SingleSignOn implements AutoCloseable {
                 : ((Exchange.Undecided) outcome).retriableError();
     }
 
-    private Provider provider() throws IOException {
-        return discovery
-                .provider()
-                .orElseThrow(() ->
-                        new IOException(
-                                "its discovery document is not loaded; mlog why has the cause"));
+    private OAuthClient oauthClient() throws IOException {
+        Provider provider =
+                discovery
+                        .provider()
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "its discovery document is not loaded; mlog why has the cause"));
+        return new OAuthClient(
+                http,
+                provider,
+                client.id(),
+                client.secret().map(Secret::text),
+                provider.takesBasic());
     }
 
     private static MlogException busy() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.clients.ClientTable;
 import io.mlog.broker.security.PrincipalSpelling.Use;
+import io.mlog.config.Secret;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
@@ -89,7 +90,10 @@ public final class StoredAccess implements SecurityService {
                                         new SignInClient(
                                                 tokens.issuers().getFirst().name(),
                                                 client.cliId(),
-                                                client.scopes())));
+                                                client.scopes(),
+                                                tokens.issuers().getFirst().audience(),
+                                                client.parameters(),
+                                                client.cliSecret().map(Secret::text))));
     }
 
     @Override

@@ -117,10 +117,7 @@ final class TokenClaims {
         if (path.isEmpty()) {
             return List.of();
         }
-        Object value = claims;
-        for (String name : path) {
-            value = member(value, name);
-        }
+        Object value = valueAt(path);
         if (value == null) {
             if ((claims.get("_claim_names") instanceof Map<?, ?> elsewhere
                             && elsewhere.keySet().stream()
@@ -157,6 +154,28 @@ final class TokenClaims {
             groups.add(name(group, "group"));
         }
         return List.copyOf(groups);
+    }
+
+    /** Whether {@code oauth-groups-claim} is set and the token lacks that claim. */
+    boolean lacksGroupsClaim(TokenConfig config) throws Rejection {
+        return !config.groupsClaim().isEmpty() && valueAt(config.groupsClaim()) == null;
+    }
+
+    /** Whether the token lists groups, or shows that the user has some which it does not list. */
+    boolean showsGroups(TokenConfig config) {
+        try {
+            return !groups(config).isEmpty();
+        } catch (Rejection doubt) {
+            return true;
+        }
+    }
+
+    private @Nullable Object valueAt(List<String> path) throws Rejection {
+        Object value = claims;
+        for (String name : path) {
+            value = member(value, name);
+        }
+        return value;
     }
 
     /** A dot leads into an object, unless a member has the name with that dot, as URLs do. */

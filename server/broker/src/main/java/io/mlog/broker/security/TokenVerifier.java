@@ -1,5 +1,10 @@
 package io.mlog.broker.security;
 
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.BadJWTException;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.ExpiredJWTException;
 import io.mlog.config.ConfigRefusedException;
 import io.mlog.config.SecuritySettings;
 import io.mlog.config.SettingFile;
@@ -7,20 +12,12 @@ import io.mlog.config.TokenConfig;
 import io.mlog.model.FindingCause;
 import io.mlog.protocol.oauth.Provider;
 import io.mlog.services.cluster.FindingReport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
-import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
-import org.jose4j.jwk.JsonWebKey;
-import org.jose4j.jwk.JsonWebKeySet;
-import org.jose4j.jwt.consumer.ErrorCodes;
-import org.jose4j.jwt.consumer.InvalidJwtException;
-import org.jose4j.jwt.consumer.JwtConsumerBuilder;
-import org.jose4j.jwt.consumer.JwtContext;
-import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
-import org.jose4j.lang.JoseException;
-import org.jose4j.lang.UnresolvableKeyException;
 
 /**
  * Checks the signature, the issuer, the audience and the times of one issuer's tokens. Any thread;
@@ -76,20 +73,6 @@ final class TokenVerifier implements AutoCloseable {
         this.remote = Optional.of(keys);
     }
 
-    /** Parses a token without trusting it. */
-    static JwtContext parse(String token) throws Rejection {
-        try {
-            return new JwtConsumerBuilder()
-                    .setSkipAllValidators()
-                    .setDisableRequireSignature()
-                    .setSkipSignatureVerification()
-                    .build()
-                    .process(token);
-        } catch (InvalidJwtException e) {
-            throw new Rejection("the token is not a signed JSON Web Token");
-        }
-    }
-
     /** Empty until the API server of Kubernetes has named itself. */
     Optional<String> issuer() {
         return issuer.get();
@@ -105,27 +88,39 @@ final class TokenVerifier implements AutoCloseable {
      *
      * @param audienceSetting the name of the setting that has the audience
      */
-    void verify(JwtContext token, String audience, String audienceSetting) throws Rejection {
+    void verify(SignedToken token, String audience, String audienceSetting) throws Rejection {
+        String expectedIssuer = issuer().orElseThrow(TokenVerifier::noKeys);
+        List<JWK> keys;
         try {
-            var keys =
-                    new JwksVerificationKeyResolver(
-                            file.map(TokenVerifier::read)
-                                    .orElseGet(() -> remote.orElseThrow().keys()));
-            keys.setDisambiguateWithVerifySignature(true);
-            new JwtConsumerBuilder()
-                    .setVerificationKeyResolver(keys)
-                    .setJwsAlgorithmConstraints(
-                            ConstraintType.BLOCK, "none", "HS256", "HS384", "HS512")
-                    .setExpectedIssuer(issuer().orElseThrow(TokenVerifier::noKeys))
-                    .setExpectedAudience(audience)
-                    .setRequireExpirationTime()
-                    .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
-                    .build()
-                    .processContext(token);
+            keys = file.map(TokenVerifier::read).orElseGet(() -> remote.orElseThrow().keys());
         } catch (ConfigRefusedException unreadableFile) {
             throw noKeys();
-        } catch (InvalidJwtException e) {
-            throw lacksKeys(e) ? noKeys() : new Rejection(why(e, audienceSetting));
+        }
+        if (!token.isSignedByOneOf(keys)) {
+            // An issuer may have changed its keys since they were loaded.
+            throw remote.filter(loaded -> !loaded.areCurrent()).isPresent()
+                    ? noKeys()
+                    : new Rejection("the token is not signed by a key of its issuer");
+        }
+        JWTClaimsSet claims = token.standard();
+        if (claims.getExpirationTime() == null) {
+            throw new Rejection("the token lacks the claim exp");
+        }
+        var expected =
+                new DefaultJWTClaimsVerifier<>(
+                        audience,
+                        new JWTClaimsSet.Builder().issuer(expectedIssuer).build(),
+                        Set.of());
+        expected.setMaxClockSkew(CLOCK_SKEW_SECONDS);
+        try {
+            expected.verify(claims, null);
+        } catch (ExpiredJWTException e) {
+            throw new Rejection("the token has expired");
+        } catch (BadJWTException e) {
+            throw new Rejection(
+                    expectedIssuer.equals(claims.getIssuer())
+                            ? why(claims.getAudience(), audience, audienceSetting)
+                            : TrustedIssuers.UNKNOWN_ISSUER);
         }
     }
 
@@ -134,43 +129,24 @@ final class TokenVerifier implements AutoCloseable {
                 new Exchange.Undecided("the broker cannot load the keys of the token's issuer"));
     }
 
-    private static List<JsonWebKey> read(SettingFile file) {
+    private static List<JWK> read(SettingFile file) {
         try {
-            return new JsonWebKeySet(file.read()).getJsonWebKeys();
-        } catch (JoseException | ClassCastException e) {
+            return IssuerKeys.parse(file.read());
+        } catch (IOException e) {
             throw file.refused(
-                    "is not a JSON Web Key Set: expected an object with the list \"keys\"");
+                    "is not a JSON Web Key Set: expected an object with the list \"keys\", of at most %d keys"
+                            .formatted(IssuerKeys.MAX_KEYS));
         }
     }
 
-    /** An issuer may have changed its keys since they were loaded. */
-    private boolean lacksKeys(InvalidJwtException rejection) {
-        boolean unverified = rejection.hasErrorCode(ErrorCodes.SIGNATURE_INVALID);
-        for (Throwable cause = rejection; cause != null; cause = cause.getCause()) {
-            unverified |= cause instanceof UnresolvableKeyException;
+    /** The library's own messages do not name the setting. */
+    private static String why(List<String> audiences, String expected, String setting) {
+        if (audiences.isEmpty()) {
+            return "the token lacks the claim aud: make the provider add the value of " + setting;
         }
-        return unverified && remote.filter(keys -> !keys.areCurrent()).isPresent();
-    }
-
-    /** The library's own messages contain the token. */
-    private static String why(InvalidJwtException rejection, String audienceSetting) {
-        if (rejection.hasExpired()) {
-            return "the token has expired";
-        }
-        if (rejection.hasErrorCode(ErrorCodes.ISSUER_INVALID)) {
-            return TrustedIssuers.UNKNOWN_ISSUER;
-        }
-        if (rejection.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)) {
-            return "the token's audience does not match " + audienceSetting;
-        }
-        if (rejection.hasErrorCode(ErrorCodes.MALFORMED_CLAIM)) {
-            return "a standard claim of the token, such as sub or exp, has the wrong type";
-        }
-        if (rejection.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
-            return "the token lacks the claim aud: make the provider add the value of "
-                    + audienceSetting;
-        }
-        return "the token is not signed by a key of its issuer, is not valid yet, or lacks the claim exp";
+        return audiences.contains(expected)
+                ? "the token is not valid yet"
+                : "the token's audience does not match " + setting;
     }
 
     /** Reports keys that cannot be loaded. */

@@ -3,6 +3,16 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.mlog.broker.security.Peer;
 import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.Await;
@@ -12,13 +22,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jose4j.jwk.EcJwkGenerator;
-import org.jose4j.jwk.JsonWebKeySet;
-import org.jose4j.jwk.PublicJsonWebKey;
-import org.jose4j.jws.JsonWebSignature;
-import org.jose4j.jwt.JwtClaims;
-import org.jose4j.keys.EllipticCurves;
-import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,9 +105,8 @@ class HttpAccessTest {
 
     @Test
     void theTokensOfOauthbearerAuthenticate(@TempDir Path directory) throws Exception {
-        PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
-        Path keys =
-                Files.writeString(directory.resolve("keys.json"), new JsonWebKeySet(key).toJson());
+        ECKey key = new ECKeyGenerator(Curve.P_256).generate();
+        Path keys = Files.writeString(directory.resolve("keys.json"), new JWKSet(key).toString());
         fixture =
                 with(
                         "--login=required",
@@ -114,7 +116,7 @@ class HttpAccessTest {
 
         assertThat(outcome(bearer(key, 10), FOREIGN_HOST)).isEqualTo("User:billing");
         assertThat(outcome(bearer(key, -10))).isEqualTo("401");
-        assertThat(outcome(bearer(EcJwkGenerator.generateJwk(EllipticCurves.P256), 10)))
+        assertThat(outcome(bearer(new ECKeyGenerator(Curve.P_256).generate(), 10)))
                 .isEqualTo("401");
         tls = false;
         assertThat(outcome(bearer(key, 10))).isEqualTo("401");
@@ -147,17 +149,13 @@ class HttpAccessTest {
         Await.eventually(() -> !who.isValid().getAsBoolean());
     }
 
-    private static String bearer(PublicJsonWebKey key, int minutesLeft) throws JoseException {
-        JwtClaims claims = new JwtClaims();
-        claims.setIssuer("issuer");
-        claims.setAudience("mlog");
-        claims.setSubject("billing");
-        claims.setExpirationTimeMinutesInTheFuture(minutesLeft);
-        JsonWebSignature token = new JsonWebSignature();
-        token.setPayload(claims.toJson());
-        token.setKey(key.getPrivateKey());
-        token.setAlgorithmHeaderValue("ES256");
-        return "authorization: Bearer " + token.getCompactSerialization();
+    private static String bearer(ECKey key, int minutesLeft) throws JOSEException {
+        String claims =
+                "{\"iss\":\"issuer\",\"aud\":\"mlog\",\"sub\":\"billing\",\"exp\":%d}"
+                        .formatted(System.currentTimeMillis() / 1000 + minutesLeft * 60L);
+        JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload(claims));
+        token.sign(new ECDSASigner(key));
+        return "authorization: Bearer " + token.serialize();
     }
 
     private static ApiFixture with(String... flags) {

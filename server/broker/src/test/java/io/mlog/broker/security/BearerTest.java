@@ -3,6 +3,16 @@ package io.mlog.broker.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -36,12 +46,6 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
-import org.jose4j.jwk.EcJwkGenerator;
-import org.jose4j.jwk.JsonWebKeySet;
-import org.jose4j.jwk.PublicJsonWebKey;
-import org.jose4j.jws.JsonWebSignature;
-import org.jose4j.keys.EllipticCurves;
-import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,15 +57,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 final class BearerTest {
 
-    private final PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
-    private final String keySet = new JsonWebKeySet(key).toJson();
+    private final ECKey key = new ECKeyGenerator(Curve.P_256).generate();
+    private final String keySet = new JWKSet(key).toString();
     private final String claims =
             "{\"iss\":\"issuer\",\"aud\":\"mlog\",\"sub\":\"ann\",\"exp\":%d}"
                     .formatted(Instant.now().plusSeconds(600).getEpochSecond());
 
     @TempDir Path folder;
 
-    BearerTest() throws JoseException {}
+    BearerTest() throws JOSEException {}
 
     @Test
     void kafkasClientIsTheSubjectOfItsTokenWhoseKeysAreAtAnUrl() throws Exception {
@@ -143,7 +147,7 @@ final class BearerTest {
         for (String token :
                 List.of(
                         unsigned,
-                        signed(claims, EcJwkGenerator.generateJwk(EllipticCurves.P256)),
+                        signed(claims, new ECKeyGenerator(Curve.P_256).generate()),
                         "a.b.c",
                         "",
                         "W1tb".repeat(4000) + "..")) {
@@ -219,7 +223,7 @@ final class BearerTest {
     void aValidTokenDoesNotWaitForAnIssuerThatHangs() throws Exception {
         Semaphore requests = new Semaphore(0);
         CountDownLatch resume = new CountDownLatch(1);
-        PublicJsonWebKey next = EcJwkGenerator.generateJwk(EllipticCurves.P384);
+        ECKey next = new ECKeyGenerator(Curve.P_384).generate();
         AtomicInteger count = new AtomicInteger();
         HttpServer issuer =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -231,7 +235,7 @@ final class BearerTest {
                     if (!first) {
                         Await.eventually(() -> resume.getCount() == 0);
                     }
-                    respond(exchange, first ? keySet : new JsonWebKeySet(key, next).toJson());
+                    respond(exchange, first ? keySet : new JWKSet(List.of(key, next)).toString());
                 });
         issuer.start();
         AtomicLong nanos = new AtomicLong();
@@ -348,11 +352,9 @@ final class BearerTest {
                 "oauth-principal-claim=" + claim);
     }
 
-    private static String signed(String claims, PublicJsonWebKey key) throws JoseException {
-        JsonWebSignature token = new JsonWebSignature();
-        token.setPayload(claims);
-        token.setAlgorithmHeaderValue("ES256");
-        token.setKey(key.getPrivateKey());
-        return token.getCompactSerialization();
+    private static String signed(String claims, ECKey key) throws JOSEException {
+        JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload(claims));
+        token.sign(new ECDSASigner(key));
+        return token.serialize();
     }
 }

@@ -6,7 +6,6 @@ import io.mlog.fixtures.Await;
 import io.mlog.fixtures.TestIssuer;
 import io.mlog.fixtures.TestIssuer.Started;
 import io.mlog.protocol.DescribeCaller;
-import io.mlog.protocol.oauth.Provider;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -92,7 +91,8 @@ final class SignInTest {
         assertThat(started.parameters())
                 .as("not from the Host header")
                 .containsEntry("redirect_uri", site + "/login/callback")
-                .containsAllEntriesOf(Provider.challengeOf(sent.getOrDefault("code_verifier", "")));
+                .containsAllEntriesOf(
+                        TestIssuer.challengeOf(sent.getOrDefault("code_verifier", "")));
         assertThat(back.headers().firstValue("location")).hasValue("../topics/orders");
         assertThat(started.cookie()).doesNotContain(sent.getOrDefault("code_verifier", ""));
     }
@@ -110,7 +110,9 @@ final class SignInTest {
         "ID audience, does not match oauth-client-id",
         "ID expiry, has expired",
         "ID signature, not signed",
-        "audience, does not match oauth-audience",
+        "audience, does not match oauth-issuer or oauth-audience",
+        "access signature, not signed",
+        "blank code, no code",
         "admin, user with a password",
         "error, &lt;b&gt;no"
     })
@@ -133,8 +135,14 @@ final class SignInTest {
                                         "\\.[^.]*$", issuer.token("x").replaceFirst(".*\\.", "."))
                         : issuer.sign(claims);
         String access =
-                issuer.sign(
-                        wrong.equals("audience") ? Map.of("aud", "account") : Map.of("sub", wrong));
+                switch (wrong) {
+                    case "audience" ->
+                            issuer.sign(Map.of("aud", "account", "groups", List.of("eng")));
+                    case "access signature" ->
+                            issuer.token("ann")
+                                    .replaceFirst("[^.]*$", id.replaceFirst(".*\\.", ""));
+                    default -> issuer.sign(Map.of("sub", wrong));
+                };
         issuer.grants =
                 _ ->
                         Map.of(
@@ -150,7 +158,8 @@ final class SignInTest {
                     default -> started.cookie();
                 };
         String query =
-                (wrong.equals("error") ? "error=%3Cb%3Eno" : "code=secret-code")
+                Map.of("error", "error=%3Cb%3Eno", "blank code", "code=+")
+                                .getOrDefault(wrong, "code=secret-code")
                         + "&state="
                         + (wrong.equals("state") ? "x" : "")
                         + started.parameter("state")

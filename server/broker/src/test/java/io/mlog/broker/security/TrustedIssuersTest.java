@@ -56,7 +56,8 @@ final class TrustedIssuersTest {
                         .security();
         return new TrustedIssuers(
                 config.oauth().orElseThrow(),
-                new SharedNames(config, users.users()::containsKey, () -> 0));
+                new SharedNames(config, users.users()::containsKey, () -> 0),
+                () -> users);
     }
 
     /** The user and the groups, or why the token is rejected. */

@@ -3,6 +3,7 @@ package io.mlog.services.security;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -43,7 +44,13 @@ public interface SecurityService {
     Optional<SignInClient> signInClient();
 
     /** A public client of an OpenID Connect provider. */
-    record SignInClient(String issuer, String clientId, String scopes) {}
+    record SignInClient(
+            String issuer,
+            String clientId,
+            String scopes,
+            String audience,
+            Map<String, String> parameters,
+            Optional<String> clientSecret) {}
 
     /** Who is connected to this broker, or has left it recently. */
     default ClientReport clients() {

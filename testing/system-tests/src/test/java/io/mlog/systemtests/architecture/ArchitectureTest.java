@@ -411,6 +411,12 @@ final class ArchitectureTest {
                         "com.fasterxml.jackson.databind..",
                         "io.mlog.formats..",
                         "io.mlog.schemas.."),
+                onlyIn(
+                        "com.nimbusds..",
+                        "io.mlog.protocol.oauth..",
+                        "io.mlog.broker.security..",
+                        "io.mlog.cli.login.."),
+                onlyIn("net.minidev..", "io.mlog.protocol.oauth..", "io.mlog.cli.login.."),
                 onlyIn("org.apache.avro..", "io.mlog.formats.avro.."),
                 onlyIn("com.squareup.wire..", "io.mlog.formats.protobuf.."),
                 onlyIn("com.google.protobuf..", "io.mlog.formats.protobuf.."),

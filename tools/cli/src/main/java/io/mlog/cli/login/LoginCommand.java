@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         name = "login",
         description = {
             "Log in with your company account.",
-            "You confirm a code in a browser. The context then uses the token, and renews it."
+            "You confirm the login in a browser. The context then uses the token, and renews it."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -51,8 +51,20 @@ public final class LoginCommand implements Callable<Integer> {
                     "Trust the CAs in this file for the identity provider, instead of the system's.")
     private Optional<Path> ca = Optional.empty();
 
+    @Option(
+            names = "--callback-port",
+            paramLabel = "PORT",
+            description =
+                    "For a provider without the device flow, the port of the redirect URI http://localhost:PORT/callback. Default: 9099.")
+    private int callbackPort = 9099;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (callbackPort < 0 || callbackPort > 65_535) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--callback-port must be from 0 to 65535, but is " + callbackPort);
+        }
         Contexts contexts = new Contexts(System.getenv());
         String name = context.name(contexts, spec);
         ClientSettings settings = contexts.read(name);
@@ -86,13 +98,17 @@ public final class LoginCommand implements Callable<Integer> {
                     new SavedLogin.Origin(
                             settings.addresses().orElseThrow(),
                             client.issuer(),
+                            client.audience(),
                             client.clientId(),
-                            provider.endpoint(Provider.TOKEN),
+                            client.clientSecret(),
+                            provider.endpoint(Provider.TOKEN).toString(),
                             Optional.ofNullable(provider.endpoints().get(Provider.REVOCATION)),
                             caPath);
             tokens =
-                    new DeviceFlow(http, provider, client.clientId(), TimeUnit.SECONDS::sleep)
-                            .run(client.scopes(), this::say);
+                    provider.endpoints().containsKey(Provider.DEVICE)
+                            ? new DeviceFlow(http, provider, client, TimeUnit.SECONDS::sleep)
+                                    .run(this::say)
+                            : new BrowserFlow(http, provider, client, callbackPort).run(this::say);
         } catch (IOException e) {
             throw new IOException(
                     "the login at the identity provider failed: "
@@ -104,15 +120,24 @@ public final class LoginCommand implements Callable<Integer> {
         }
         long receivedMs = System.currentTimeMillis();
         try (AdminClient admin =
-                AdminClient.connect(connection(settings, SavedLogin.tokenOf(tokens)))) {
+                AdminClient.connect(connection(settings, origin.tokenOf(tokens)))) {
             DescribeCaller.Response caller = admin.describeCaller();
             saved.save(origin, tokens, receivedMs);
             WhoAmICommand.print("logged in as ", caller, output);
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.SASL_AUTHENTICATION_FAILED
+                    || origin.usesAccessToken(tokens)) {
+                throw e;
+            }
+            throw new MlogException(
+                    e.code(),
+                    "%s. The provider's access token is not meant for mlog, so the command has sent the ID token, for which the brokers need oauth-audience=%s and oauth-accept-id-tokens=true"
+                            .formatted(e.reason(), client.clientId()));
         }
         if (tokens.refresh().isEmpty()) {
             say(
                     "The provider has issued no refresh token, so the login ends in %d s. The broker's setting oauth-scopes may need offline_access."
-                            .formatted(tokens.lifetimeSeconds()));
+                            .formatted(origin.lifetimeSecondsOf(tokens, receivedMs)));
         }
         return 0;
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 /** Prints the token of a context. */
 @Command(
         name = "token",
-        description = {"Print a current access token of 'mlog login', for other tools."},
+        description = {"Print a current token of 'mlog login', for other tools."},
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog token"})

@@ -1,5 +1,7 @@
 package io.mlog.cli.terminal;
 
+import io.mlog.protocol.oauth.OAuthClient;
+import io.mlog.protocol.oauth.Provider;
 import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.protocol.oauth.Tokens;
 import io.mlog.protocol.tls.KeyFile;
@@ -14,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -39,15 +42,52 @@ public final class SavedLogin {
     /**
      * Where a login came from, and for which brokers.
      *
+     * @param audience what the brokers require of a token; empty if they have not named it
      * @param ca the absolute path of the provider's CAs; empty for the system's
      */
     public record Origin(
             String addresses,
             String issuer,
+            Optional<String> audience,
             String clientId,
+            Optional<String> clientSecret,
             String tokenEndpoint,
             Optional<String> revocationEndpoint,
-            Optional<String> ca) {}
+            Optional<String> ca) {
+        /** Whether the brokers get the access token. Otherwise they get the ID token. */
+        public boolean usesAccessToken(Tokens tokens) {
+            return audience.map(required -> tokens.isAccessTokenFor(issuer, required))
+                    .orElseGet(() -> !tokens.isOpaque() || tokens.id().isEmpty());
+        }
+
+        /** The token for the brokers. An access token for another application is never sent. */
+        public String tokenOf(Tokens tokens) throws IOException {
+            return usesAccessToken(tokens)
+                    ? tokens.access()
+                    : tokens.id()
+                            .orElseThrow(() ->
+                                    new IOException(
+                                            "the provider has sent neither an access token for the brokers' oauth-audience nor an ID token"));
+        }
+
+        /** The lifetime of the token for the brokers. */
+        public long lifetimeSecondsOf(Tokens tokens, long nowMs) {
+            return usesAccessToken(tokens)
+                    ? tokens.lifetimeSeconds()
+                    : tokens.idLifetimeSeconds(nowMs);
+        }
+
+        private OAuthClient client() throws IOException {
+            Map<String, String> endpoints = new HashMap<>(Map.of(Provider.TOKEN, tokenEndpoint));
+            revocationEndpoint.ifPresent(url -> endpoints.put(Provider.REVOCATION, url));
+            return new OAuthClient(
+                    http(ca),
+                    new Provider(issuer, endpoints, false),
+                    clientId,
+                    clientSecret,
+                    false);
+        }
+    }
 
     private record Saved(
             Origin origin,
@@ -74,11 +114,6 @@ public final class SavedLogin {
         return new ProviderHttp(() -> ProviderHttp.trusting(trusted), TIMEOUT_MS);
     }
 
-    /** The token that a broker can read. */
-    public static String tokenOf(Tokens tokens) {
-        return tokens.isOpaque() ? tokens.id().orElse(tokens.access()) : tokens.access();
-    }
-
     public boolean exists() {
         return Files.exists(file);
     }
@@ -89,7 +124,7 @@ public final class SavedLogin {
 
     /** Replaces the login. The tokens were requested at that time. */
     public void save(Origin origin, Tokens tokens, long requestedMs) throws IOException {
-        locked(() -> write(origin, tokens, Optional.empty(), requestedMs));
+        locked(() -> write(saved(origin, tokens, Optional.empty(), requestedMs)));
     }
 
     /**
@@ -126,29 +161,34 @@ public final class SavedLogin {
         if (nowMs < saved.refreshAtMs) {
             return saved;
         }
-        Tokens tokens;
+        Saved renewed = saved;
+        IOException failure = null;
         try {
-            tokens =
-                    Tokens.request(
-                            http(saved.origin.ca),
-                            saved.origin.tokenEndpoint,
-                            Optional.empty(),
-                            Map.of(
-                                    "grant_type",
-                                    "refresh_token",
-                                    "client_id",
-                                    saved.origin.clientId,
-                                    "refresh_token",
-                                    saved.refreshToken.orElseThrow(() ->
-                                            new IOException(
-                                                    "the provider has issued no refresh token"))));
+            String refreshToken =
+                    saved.refreshToken.orElseThrow(
+                            () -> new IOException("the provider has issued no refresh token"));
+            Tokens tokens = saved.origin.client().refresh(refreshToken);
+            // The provider may have replaced the refresh token, even if its other tokens are
+            // useless.
+            renewed =
+                    new Saved(
+                            saved.origin,
+                            saved.token,
+                            tokens.refresh().or(saved::refreshToken),
+                            saved.refreshAtMs,
+                            saved.expiresAtMs);
+            renewed = saved(saved.origin, tokens, saved.refreshToken, nowMs);
         } catch (IOException e) {
-            if (System.currentTimeMillis() < saved.expiresAtMs) {
-                return saved;
-            }
-            throw new IOException("it has expired and cannot be renewed: " + e.getMessage(), e);
+            failure = e;
         }
-        return write(saved.origin, tokens, saved.refreshToken, nowMs);
+        if (!renewed.equals(saved)) {
+            write(renewed);
+        }
+        if (failure != null && System.currentTimeMillis() >= saved.expiresAtMs) {
+            throw new IOException(
+                    "it has expired and cannot be renewed: " + failure.getMessage(), failure);
+        }
+        return renewed;
     }
 
     /**
@@ -162,18 +202,7 @@ public final class SavedLogin {
             try {
                 Saved saved = read();
                 if (saved.refreshToken.isPresent()) {
-                    http(saved.origin.ca)
-                            .post(
-                                    saved.origin.revocationEndpoint.orElseThrow(
-                                            () -> new IOException("it has no revocation endpoint")),
-                                    Optional.empty(),
-                                    Map.of(
-                                            "client_id",
-                                            saved.origin.clientId,
-                                            "token",
-                                            saved.refreshToken.get(),
-                                            "token_type_hint",
-                                            "refresh_token"));
+                    saved.origin.client().revoke(saved.refreshToken.get());
                 }
                 return Optional.empty();
             } catch (IOException e) {
@@ -200,7 +229,9 @@ public final class SavedLogin {
                     new Origin(
                             value.apply("addrs").orElseThrow(),
                             value.apply("issuer").orElseThrow(),
+                            value.apply("audience"),
                             value.apply("client-id").orElseThrow(),
+                            value.apply("client-secret"),
                             value.apply("token-endpoint").orElseThrow(),
                             value.apply("revocation-endpoint"),
                             value.apply("ca")),
@@ -213,17 +244,20 @@ public final class SavedLogin {
         }
     }
 
-    private Saved write(
+    private static Saved saved(
             Origin origin, Tokens tokens, Optional<String> earlierRefreshToken, long requestedMs)
             throws IOException {
-        long lifetimeMs = TimeUnit.SECONDS.toMillis(tokens.lifetimeSeconds());
-        Saved saved =
-                new Saved(
-                        origin,
-                        tokenOf(tokens),
-                        tokens.refresh().or(() -> earlierRefreshToken),
-                        requestedMs + lifetimeMs / 2,
-                        requestedMs + lifetimeMs);
+        long lifetimeMs = TimeUnit.SECONDS.toMillis(origin.lifetimeSecondsOf(tokens, requestedMs));
+        return new Saved(
+                origin,
+                origin.tokenOf(tokens),
+                tokens.refresh().or(() -> earlierRefreshToken),
+                requestedMs + lifetimeMs / 2,
+                requestedMs + lifetimeMs);
+    }
+
+    private Saved write(Saved saved) throws IOException {
+        Origin origin = saved.origin;
         Properties stored = new Properties();
         stored.putAll(
                 Map.of(
@@ -242,6 +276,8 @@ public final class SavedLogin {
                         "expires-at-ms",
                         Long.toString(saved.expiresAtMs)));
         origin.revocationEndpoint.ifPresent(url -> stored.put("revocation-endpoint", url));
+        origin.audience.ifPresent(audience -> stored.put("audience", audience));
+        origin.clientSecret.ifPresent(secret -> stored.put("client-secret", secret));
         origin.ca.ifPresent(path -> stored.put("ca", path));
         saved.refreshToken.ifPresent(token -> stored.put("refresh-token", token));
         StringWriter text = new StringWriter();

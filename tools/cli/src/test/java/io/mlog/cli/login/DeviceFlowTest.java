@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.cli.terminal.SavedLogin;
 import io.mlog.fixtures.TestIssuer;
+import io.mlog.protocol.DescribeSignIn;
 import io.mlog.protocol.oauth.Provider;
 import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.protocol.oauth.Tokens;
@@ -46,7 +47,7 @@ final class DeviceFlowTest {
                         boolean bound =
                                 first.entrySet()
                                         .containsAll(
-                                                Provider.challengeOf(
+                                                TestIssuer.challengeOf(
                                                                 form.getOrDefault(
                                                                         "code_verifier", ""))
                                                         .entrySet());
@@ -59,8 +60,16 @@ final class DeviceFlowTest {
                                         String.valueOf(left.poll()));
                     };
             ProviderHttp http = SavedLogin.http(Optional.empty());
-            return new DeviceFlow(http, Provider.discover(http, issuer.url()), "cli", pauses::add)
-                    .run("openid", said::add);
+            var signIn =
+                    new DescribeSignIn.Response(
+                            issuer.url(),
+                            "cli",
+                            "openid",
+                            Optional.empty(),
+                            Map.of(),
+                            Optional.empty());
+            return new DeviceFlow(http, Provider.discover(http, issuer.url()), signIn, pauses::add)
+                    .run(said::add);
         }
     }
 

@@ -54,7 +54,9 @@ final class SavedLoginTest {
                 new SavedLogin.Origin(
                         ADDRESSES,
                         issuer.url(),
+                        Optional.empty(),
                         "cli",
+                        Optional.empty(),
                         issuer.url() + "/token",
                         Optional.empty(),
                         Optional.empty()),
@@ -101,6 +103,32 @@ final class SavedLoginTest {
         assertThatThrownBy(() -> saved(Duration.ofMinutes(61)).token(ADDRESSES))
                 .hasMessageContainingAll(
                         "has expired", "HTTP status 503", "mlog login --context prod");
+    }
+
+    @Test
+    void aRenewalWithoutATokenForTheBrokersKeepsTheIdTokenAndTheNextRefreshToken()
+            throws IOException {
+        SavedLogin login = saved(Duration.ZERO);
+        String id = issuer.sign(Map.of("aud", "cli"));
+        login.save(
+                new SavedLogin.Origin(
+                        ADDRESSES,
+                        issuer.url(),
+                        Optional.of("cli"),
+                        "cli",
+                        Optional.empty(),
+                        issuer.url() + "/token",
+                        Optional.empty(),
+                        Optional.empty()),
+                new Tokens(
+                        issuer.sign(Map.of("aud", "other")),
+                        Optional.of("once"),
+                        Optional.of(id),
+                        60),
+                System.currentTimeMillis() - Duration.ofHours(2).toMillis());
+
+        assertThat(List.of(login.token(ADDRESSES), login.token(ADDRESSES))).containsOnly(id);
+        assertThat(refreshed).containsExactly("once", "next");
     }
 
     @Test
