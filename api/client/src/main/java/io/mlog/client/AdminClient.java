@@ -113,28 +113,18 @@ public final class AdminClient implements AutoCloseable {
 
     /** Creates a client. It connects on the first request. */
     public static AdminClient connect(ConnectionConfig config) {
-        return connect(config, UnaryOperator.identity());
-    }
-
-    /**
-     * Creates a client that reaches brokers at addresses other than the advertised ones, for
-     * example through tunnels.
-     *
-     * @param routes maps an advertised address to the address to connect to; called on the client's
-     *     I/O thread
-     */
-    public static AdminClient connect(ConnectionConfig config, UnaryOperator<HostPort> routes) {
-        return connect(config, routes, bytes -> {});
+        return connect(config, UnaryOperator.identity(), _ -> {});
     }
 
     /**
      * Creates a client for a program that limits the memory of responses.
      *
-     * <p>For mlog's own modules; not part of the stable API.
-     *
+     * @param routes maps an advertised address to the address to connect to; called on the client's
+     *     I/O thread
      * @param beforeResponse gets the size of each response in bytes before the client allocates it;
      *     called on the client's I/O thread. If it throws {@link io.mlog.model.MlogException}, the
      *     requests in flight on that connection fail.
+     * @hidden For mlog's own modules.
      */
     public static AdminClient connect(
             ConnectionConfig config, UnaryOperator<HostPort> routes, IntConsumer beforeResponse) {
@@ -591,13 +581,17 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Returns this client's connections.
      *
-     * @hidden
+     * @hidden For mlog's own modules.
      */
     public ClusterCaller caller() {
         return caller;
     }
 
-    /** Returns access to single produce and fetch requests. */
+    /**
+     * Returns access to single produce and fetch requests.
+     *
+     * @hidden For mlog's own modules.
+     */
     public Records records() {
         return new Records(caller);
     }

@@ -3,7 +3,11 @@ package io.mlog.client;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a list into parts that each fit into one request. */
+/**
+ * Splits a list into parts that each fit into one request.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class Chunks {
     private Chunks() {}
 

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param unknownBrokers the node IDs of the brokers that are too old to list their clients, or did
  *     not respond
  * @param unlisted the number of connections that the brokers had no room to list
+ * @hidden For mlog's own modules.
  */
 public record ClientList(List<Client> clients, List<String> unknownBrokers, int unlisted) {
     private static final int MAX_NAMED = 5;

@@ -171,7 +171,7 @@ public final class ClientSettings {
      * Returns these settings without a user, password or token, and with these tokens if they are
      * present. The supplier may block.
      *
-     * <p>For mlog's own modules; not part of the stable API.
+     * @hidden For mlog's own modules.
      */
     public ClientSettings withTokens(Optional<Supplier<String>> tokens) {
         Map<String, SettingValue> rest = new HashMap<>(values);
@@ -231,7 +231,7 @@ public final class ClientSettings {
     /**
      * Returns the settings for which {@link #linkProperties} returned these properties.
      *
-     * <p>For mlog's own modules; not part of the stable API.
+     * @hidden For mlog's own modules.
      */
     public static ClientSettings ofLinkProperties(Map<String, String> properties) {
         return KafkaClientFile.of(properties, "the link's properties");

@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * The common base of the clients: one event loop with a pool of connections. Sends each request to
  * the node that can answer it, and retries until the request's deadline. May be called from any
  * thread; futures complete on the event loop, which must not be blocked.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ClusterCaller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCaller.class);

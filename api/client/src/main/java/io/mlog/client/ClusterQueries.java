@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  * Combines the answers of several nodes to one about the whole cluster: only leaders know the
  * progress of their followers. A node that does not answer within {@value #NODE_MS} ms is left out.
  * Holds no state; any thread.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ClusterQueries {
     public static final long NODE_MS = 2000;

@@ -66,35 +66,6 @@ public record ConnectionConfig(
         }
     }
 
-    /** Creates settings for plaintext connections without authentication. */
-    public ConnectionConfig(
-            List<HostPort> addresses,
-            Duration connectTimeout,
-            Duration requestTimeout,
-            Duration patience,
-            Duration idleTimeout,
-            int maxConnections,
-            int maxInFlight,
-            int maxFrameBytes,
-            Duration backoffFirst,
-            Duration backoffMax,
-            Consumer<String> notices) {
-        this(
-                addresses,
-                connectTimeout,
-                requestTimeout,
-                patience,
-                idleTimeout,
-                maxConnections,
-                maxInFlight,
-                maxFrameBytes,
-                backoffFirst,
-                backoffMax,
-                notices,
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /**
      * Returns a builder with the defaults: 127.0.0.1:9094, a connect timeout of 5 s and a request
      * timeout of 30 s.

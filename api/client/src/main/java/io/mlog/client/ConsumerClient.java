@@ -333,27 +333,23 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     private void handle(ConsumerEvent event) {
-        if (event instanceof ConsumerEvent.Records records) {
-            if (isOpen(records.reader())) {
-                current = records;
-            } else {
-                readMore();
+        switch (event) {
+            case ConsumerEvent.Records records when isOpen(records.reader()) -> current = records;
+            case ConsumerEvent.Records _ -> readMore();
+            case ConsumerEvent.Topics topics ->
+                    follow(topics.partitionCounts(), startOffsets::ofAdded);
+            case ConsumerEvent.Trouble(var reader, var problem) -> {
+                if (isOpen(reader) && config.subscription().tolerates(problem)) {
+                    missing.add(reader);
+                } else if (isOpen(reader)) {
+                    onLoop(reader::resume);
+                    throw problem;
+                }
             }
-        } else if (event instanceof ConsumerEvent.Topics topics) {
-            follow(topics.partitionCounts(), startOffsets::ofAdded);
-        } else if (event instanceof ConsumerEvent.Trouble trouble) {
-            if (isOpen(trouble.reader()) && config.subscription().tolerates(trouble.problem())) {
-                missing.add(trouble.reader());
-            } else if (isOpen(trouble.reader())) {
-                onLoop(trouble.reader()::resume);
-                throw trouble.problem();
-            }
-        } else if (event instanceof ConsumerEvent.Assignment assignment) {
-            assign(assignment.partitions());
-        } else if (event instanceof ConsumerEvent.MembershipLost) {
-            lose();
-        } else {
-            throw ((ConsumerEvent.GroupTrouble) event).problem();
+            case ConsumerEvent.Assignment assignment -> assign(assignment.partitions());
+            case ConsumerEvent.MembershipLost _ -> lose();
+            case ConsumerEvent.GroupTrouble trouble -> throw trouble.problem();
+            case ConsumerEvent.Wakeup _ -> {} // The caller ends the poll.
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
  *
  * @param clock monotonic nanoseconds
  * @param allowedMs total time at the beginning, for messages
+ * @hidden For mlog's own modules.
  */
 public record Deadline(LongSupplier clock, long atNanos, long allowedMs) {
     public static Deadline in(long ms, LongSupplier clock) {

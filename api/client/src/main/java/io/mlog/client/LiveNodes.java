@@ -22,6 +22,8 @@ import java.util.function.Function;
  * The nodes that were alive a moment ago. A question about partitions goes to all of them, and each
  * answers for those that it leads, which spares looking up thousands of leaders. Blocks; any
  * thread.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class LiveNodes {
     private static final long NODE_MS = 15_000;

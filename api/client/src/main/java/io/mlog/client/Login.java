@@ -106,6 +106,8 @@ public final class Login {
     /**
      * Authenticates as a broker, which has all permissions. Uses whichever of the cluster keys the
      * broker accepts.
+     *
+     * @hidden For mlog's own modules.
      */
     public static Login node(List<String> clusterKeys) {
         List<String> keys = List.copyOf(clusterKeys);
@@ -117,17 +119,9 @@ public final class Login {
     }
 
     /**
-     * Acts as the given principal and IP address in ACL checks and the audit log. Valid only with
-     * {@link #node}.
-     */
-    public Login onBehalfOf(String principal, String host) {
-        return onBehalfOf(principal, List.of(), host);
-    }
-
-    /**
      * The same for a user with groups. Authentication fails at a broker that cannot receive them.
      *
-     * <p>For mlog's own modules; not part of the stable API.
+     * @hidden For mlog's own modules.
      */
     public Login onBehalfOf(String principal, List<String> userGroups, String host) {
         return new Login(

@@ -29,6 +29,8 @@ import java.util.function.Function;
  * with {@link io.mlog.model.MlogException}. A produce or fetch request is not repeated if its
  * response is lost; it fails with REQUEST_TIMED_OUT. If a response above {@code maxFrameBytes} has
  * ended the connection, that error has a suppressed {@link java.nio.BufferOverflowException}.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class Records {
     private static final int COUNTING_FETCH_BYTES = 128 << 10;

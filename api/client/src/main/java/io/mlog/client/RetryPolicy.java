@@ -1,6 +1,10 @@
 package io.mlog.client;
 
-/** When a request may be sent again after an attempt that got no reply. */
+/**
+ * When a request may be sent again after an attempt that got no reply.
+ *
+ * @hidden For mlog's own modules.
+ */
 public enum RetryPolicy {
     /** Always: a repetition has no further effect. */
     ALWAYS,

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * connections of the given client. It reads all partitions of its topics, whatever its assignment.
  *
  * <p>Thread-safe, but only one heartbeat may be in progress at a time.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ShareMember {
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";

@@ -33,12 +33,11 @@ public final class ShareStart {
 
     private ShareStart() {}
 
-    /** Whether the group has not read the topic yet, and will skip the records that it has now. */
-    public static boolean isAtEnd(AdminClient client, String group, String topic) {
-        return isAtEnd(client, group, Subscription.of(List.of(topic)));
-    }
-
-    /** Whether the group will skip the records of a subscribed topic that it has not read yet. */
+    /**
+     * Whether the group will skip the records of a subscribed topic that it has not read yet.
+     *
+     * @hidden For mlog's own modules.
+     */
     public static boolean isAtEnd(AdminClient client, String group, Subscription subscription) {
         return (subscription.isPattern()
                         || !startedTopics(client, group).containsAll(subscription.topics(client)))
@@ -91,6 +90,8 @@ public final class ShareStart {
     /**
      * Like {@link #atBeginning}, and also stores the start offsets unless the group has members.
      * The group then exists and has a backlog before its first worker starts.
+     *
+     * @hidden For mlog's own modules.
      */
     public static void create(AdminClient client, String group, String topic) {
         atBeginning(client, group, topic);
@@ -123,6 +124,8 @@ public final class ShareStart {
     /**
      * Makes a group that does not exist yet start at the latest offset, unless it has its own value
      * for the config. Call it before a member joins.
+     *
+     * @hidden For mlog's own modules.
      */
     public static void atEnd(AdminClient client, String group) {
         try {
@@ -170,7 +173,11 @@ public final class ShareStart {
         return topics;
     }
 
-    /** The partitions that the group has subscribed to; none if the group does not exist. */
+    /**
+     * The partitions that the group has subscribed to; none if the group does not exist.
+     *
+     * @hidden For mlog's own modules.
+     */
     public static List<DescribeShareOffsets.StartOffset> offsets(AdminClient client, String group) {
         ClusterCaller caller = client.caller();
         try {

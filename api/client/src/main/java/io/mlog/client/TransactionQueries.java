@@ -24,6 +24,8 @@ import java.util.TreeSet;
 /**
  * Joins what coordinators and the leaders of partitions know about transactions. Holds no state;
  * any thread but the event loop's, since it blocks.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class TransactionQueries {
     private static final String STATE_TOPIC = InternalTopics.TRANSACTION_STATE;

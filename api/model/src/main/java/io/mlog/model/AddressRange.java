@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A range of IP addresses in CIDR notation. Host names are never resolved. Immutable. */
+/**
+ * A range of IP addresses in CIDR notation. Host names are never resolved. Immutable.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class AddressRange {
     private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern FORM =

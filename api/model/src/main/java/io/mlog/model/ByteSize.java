@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * The format of a measured size in commands and findings. The console has the same format.
  *
- * <p>For mlog's own modules; not part of the stable API.
+ * @hidden For mlog's own modules.
  */
 public final class ByteSize {
     private static final List<String> UNITS = List.of("B", "KB", "MB", "GB", "TB");

@@ -3,7 +3,7 @@ package io.mlog.model;
 /**
  * The format of a measured duration in commands and findings. The console has the same format.
  *
- * <p>For mlog's own modules; not part of the stable API.
+ * @hidden For mlog's own modules.
  */
 public final class Elapsed {
     private Elapsed() {}

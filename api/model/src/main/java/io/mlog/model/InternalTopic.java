@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * <p>A partition count never changes, because it decides where a key is stored. Segments are small,
  * because a new leader reads the active segment, which is never compacted.
  *
- * <p>For mlog's own modules; not part of the stable API.
+ * @hidden For mlog's own modules.
  */
 public enum InternalTopic {
     /** The schema registry. It is restored first, because records need their schemas. */

@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 /**
  * The brokers' internal topics, which have the same names as in Kafka. Clients can read them, but
  * only brokers can create, write or alter them.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class InternalTopics {
     /** Consumer groups and their committed offsets. */

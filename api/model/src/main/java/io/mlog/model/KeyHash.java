@@ -3,6 +3,8 @@ package io.mlog.model;
 /**
  * Chooses the partition for a key exactly as Kafka's Java client does (murmur2 with the same seed),
  * so a key maps to the same partition in both protocols. Stateless and thread-safe.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class KeyHash {
     private static final int SEED = 0x9747b28c;

@@ -9,6 +9,7 @@ import java.util.Objects;
  *
  * @param nodeId the node ID chosen by the operator
  * @param directoryId the random ID of the data directory
+ * @hidden For mlog's own modules.
  */
 public record PeerId(String nodeId, String directoryId) implements Comparable<PeerId> {
     private static final char SEPARATOR = '@';

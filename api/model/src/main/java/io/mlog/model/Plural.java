@@ -1,6 +1,10 @@
 package io.mlog.model;
 
-/** Counts in messages, such as {@code 1 record} and {@code 12 records}. Not a stable API. */
+/**
+ * Counts in messages, such as {@code 1 record} and {@code 12 records}.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class Plural {
     private Plural() {}
 

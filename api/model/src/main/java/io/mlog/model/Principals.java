@@ -5,7 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/** Principal names as used in ACLs: {@code User:}, {@code Group:} or {@code Role:}, and a name. */
+/**
+ * Principal names as used in ACLs: {@code User:}, {@code Group:} or {@code Role:}, and a name.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class Principals {
     private static final String PREFIX = "User:";
     private static final String GROUP = "Group:";

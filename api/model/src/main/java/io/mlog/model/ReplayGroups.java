@@ -6,7 +6,7 @@ import java.util.List;
  * The names of the consumer groups that record which dead letters were replayed. They have no
  * consumers, so their offsets do not expire and their lag is not monitored.
  *
- * <p>For mlog's own modules; not part of the stable API.
+ * @hidden For mlog's own modules.
  */
 public final class ReplayGroups {
     private static final String SUFFIX = ".dlq-replay";

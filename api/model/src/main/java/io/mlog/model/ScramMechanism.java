@@ -42,11 +42,6 @@ public enum ScramMechanism {
         return Stream.of(values()).filter(each -> each.kafkaCode == code).findAny();
     }
 
-    /** The mechanism with that name in SASL. */
-    public static Optional<ScramMechanism> ofSaslName(String name) {
-        return Stream.of(values()).filter(each -> each.saslName().equals(name)).findAny();
-    }
-
     /** Returns a new random nonce, whose bytes can also be used as a salt. */
     public static String randomText() {
         return text(new BigInteger(RANDOM_BITS, new SecureRandom()));

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Chooses the partitions of one topic's records without a key. The partitions take turns, and a
  * turn lasts for a number of bytes or records, as in Kafka's Java client (KIP-794). The spread
  * therefore does not depend on when batches are sent. Thread-safe.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class StickyPartitioner {
     /** The default {@code batch.size} of Kafka's Java client. */

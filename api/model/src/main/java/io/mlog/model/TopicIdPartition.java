@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topicId the topic ID
  * @param partition the partition number
+ * @hidden For mlog's own modules.
  */
 public record TopicIdPartition(TopicId topicId, int partition) {
     @Override

@@ -1,6 +1,10 @@
 package io.mlog.model;
 
-/** Validates topic names by the same rules as Kafka. */
+/**
+ * Validates topic names by the same rules as Kafka.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class TopicName {
     /**
      * The longest topic name, in characters (file systems allow 255 with the partition's suffix).

@@ -8,6 +8,8 @@ import io.mlog.model.Operation;
  *
  * <p>A topic is therefore reported as created only when every online broker has it. After the
  * timeout, the error is REQUEST_TIMED_OUT.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class AwaitMetadata {
     /** The maximum wait, in ms. */

@@ -9,6 +9,8 @@ import java.util.List;
  * Brokers send it to each other.
  *
  * <p>Internal: not part of the Java API.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ChangeKeptFiles {
     private ChangeKeptFiles() {}

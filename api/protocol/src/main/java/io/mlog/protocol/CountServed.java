@@ -6,6 +6,8 @@ import java.util.List;
 /**
  * Counts the partitions that the broker leads and can serve. The controller adds these counts up
  * for the progress of a restore.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class CountServed {
     private CountServed() {}

@@ -5,6 +5,8 @@ package io.mlog.protocol;
  * data by its age.
  *
  * <p>Internal: not part of the Java API.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class DescribeClock {
     private DescribeClock() {}

@@ -3,7 +3,11 @@ package io.mlog.protocol;
 import io.mlog.model.Operation;
 import java.util.List;
 
-/** Returns the broker's disk usage, which the balancer needs for its plan. */
+/**
+ * Returns the broker's disk usage, which the balancer needs for its plan.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class DescribeDisk {
     /** The maximum number of replicas in a response. */
     public static final int MAX_REPLICAS = 10_000;

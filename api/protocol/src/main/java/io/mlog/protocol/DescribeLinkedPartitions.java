@@ -7,6 +7,8 @@ import java.util.Optional;
 /**
  * Reports the partitions of a link that the broker leads. The controller gathers these reports for
  * the link's progress, and for a cutover or failover.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class DescribeLinkedPartitions {
     /** An offset or a time that the broker does not know. */

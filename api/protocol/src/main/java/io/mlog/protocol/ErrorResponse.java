@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param leader the leader's address for NOT_LEADER, the coordinator's for NOT_COORDINATOR, or the
  *     controller's for NOT_CONTROLLER, if known
  * @param retriable whether the same request may succeed later
+ * @hidden For mlog's own modules.
  */
 public record ErrorResponse(
         ErrorCode code, String message, Optional<HostPort> leader, boolean retriable)

@@ -45,7 +45,7 @@ public record Finding(
     /**
      * Returns this finding with another number of affected partitions.
      *
-     * <p>For mlog's own modules; not part of the stable API.
+     * @hidden For mlog's own modules.
      */
     public Finding withPartitions(int count) {
         return new Finding(level, cause, about, name, count, sentence);

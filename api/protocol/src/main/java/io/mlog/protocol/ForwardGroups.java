@@ -5,6 +5,8 @@ import java.util.List;
 /**
  * Gives groups to the user on whose behalf a broker has authenticated. Other connections get
  * ILLEGAL_SASL_STATE. A broker that gets an error must not use the connection.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ForwardGroups {
     private ForwardGroups() {}

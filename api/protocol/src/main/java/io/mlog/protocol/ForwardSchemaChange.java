@@ -4,6 +4,8 @@ import java.util.List;
 
 /**
  * As {@link CallSchemaRegistry}, for a broker that forwards the change of a user who has groups.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ForwardSchemaChange {
     private ForwardSchemaChange() {}

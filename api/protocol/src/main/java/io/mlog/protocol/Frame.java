@@ -14,6 +14,8 @@ import io.mlog.model.MlogException;
  *
  * <p>With the default limit, the first byte of the length is never above 0x06, which distinguishes
  * a frame from TLS (0x16) and from an HTTP method (0x44 and up).
+ *
+ * @hidden For mlog's own modules.
  */
 public final class Frame {
     /** Bytes of the length field. */

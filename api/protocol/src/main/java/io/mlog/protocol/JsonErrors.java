@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  *
  * <p>Jackson has one exception type for nearly all syntax errors, so the causes are recognized by
  * its messages. A description does not quote the input's words, which may be passwords.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class JsonErrors {
     /** The first rule that matches the start of Jackson's message applies. */

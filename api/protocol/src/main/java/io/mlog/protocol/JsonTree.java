@@ -14,6 +14,8 @@ import java.util.Map;
 /**
  * Reads JSON of any shape into maps, lists, strings, numbers and booleans, omitting nulls. Not for
  * applications.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class JsonTree {
     private JsonTree() {}

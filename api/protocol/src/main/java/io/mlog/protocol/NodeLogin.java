@@ -10,6 +10,8 @@ import java.util.List;
 /**
  * Inter-broker authentication: SCRAM with the cluster key as the password. A broker accepts only
  * its first key, and its salt tells the other side which key that is.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class NodeLogin {
     /** The user name of brokers. */

@@ -8,6 +8,8 @@ import io.mlog.model.TopicId;
  * other to join their ranges for an undeletion.
  *
  * <p>Internal: not part of the Java API.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ReadKeptFiles {
     private ReadKeptFiles() {}

@@ -8,6 +8,8 @@ import io.mlog.model.TopicId;
  * to repair a corrupt log.
  *
  * <p>Internal: not part of the Java API.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ReadReplica {
     private ReadReplica() {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * value}, {@code header.NAME}, {@code key.PATH} or {@code value.PATH}. Any other name is a path in
  * the value. Immutable.
  *
- * <p>For mlog's own modules; not part of the stable API.
+ * @hidden For mlog's own modules.
  */
 public final class RecordField {
     private static final int PREVIEW_CHARS = 200;

@@ -116,9 +116,8 @@ public record RecordFilter(
     /**
      * Decodes a record in the formats of this filter.
      *
-     * <p>For mlog's own modules; not part of the stable API.
-     *
      * @param schemas decodes with schemas; it receives only the parts whose format is AUTO
+     * @hidden For mlog's own modules.
      */
     public DecodedRecord decoded(
             FetchedRecord record, Function<FetchedRecord, DecodedRecord> schemas) {

@@ -14,6 +14,7 @@ import java.util.Set;
  * copy has the stored bytes.
  *
  * @param partition the source or target partition; empty if the line has none
+ * @hidden For mlog's own modules.
  */
 public record RecordLine(OptionalInt partition, NewRecord record) {
     /**

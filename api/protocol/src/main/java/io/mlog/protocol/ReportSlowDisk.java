@@ -7,6 +7,8 @@ import io.mlog.model.Operation;
  * brokers send this request.
  *
  * <p>Internal: not part of the Java API.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ReportSlowDisk {
     private ReportSlowDisk() {}

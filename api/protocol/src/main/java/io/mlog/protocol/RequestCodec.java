@@ -7,7 +7,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.OptionalLong;
 
-/** Converts requests to JSON and back. Stateless and thread-safe. */
+/**
+ * Converts requests to JSON and back. Stateless and thread-safe.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class RequestCodec {
     private RequestCodec() {}
 

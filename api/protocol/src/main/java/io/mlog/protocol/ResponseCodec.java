@@ -8,7 +8,11 @@ import java.io.OutputStream;
 import java.util.OptionalLong;
 import java.util.function.IntUnaryOperator;
 
-/** Converts responses to JSON and back. Stateless and thread-safe. */
+/**
+ * Converts responses to JSON and back. Stateless and thread-safe.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class ResponseCodec {
     static final String THROTTLE_FIELD = "throttleMs";
 

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The client side of one SCRAM exchange (RFC 5802). Call {@link #first}, {@link #proof} and {@link
  * #verify} in that order. An invalid token from the broker causes {@link MlogException}
  * SASL_AUTHENTICATION_FAILED. Not thread-safe.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class ScramClient {
     private static final Pattern CHALLENGE =

@@ -9,6 +9,8 @@ import java.util.Optional;
  * Returns the logs that this broker keeps but does not serve. Brokers send it to each other.
  *
  * <p>Internal: not part of the Java API.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class SurveyKeptFiles {
     private SurveyKeptFiles() {}

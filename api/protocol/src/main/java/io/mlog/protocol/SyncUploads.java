@@ -8,6 +8,8 @@ import java.util.Optional;
 /**
  * Returns what the broker has yet to upload, and starts uploads early. Brokers send it to each
  * other.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class SyncUploads {
     private SyncUploads() {}

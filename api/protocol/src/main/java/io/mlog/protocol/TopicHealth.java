@@ -2,7 +2,11 @@ package io.mlog.protocol;
 
 import java.util.Locale;
 
-/** The state of a topic's worst partition. The constants are in order of increasing severity. */
+/**
+ * The state of a topic's worst partition. The constants are in order of increasing severity.
+ *
+ * @hidden For mlog's own modules.
+ */
 public enum TopicHealth {
     /** Every partition has a leader, and all replicas are in sync. */
     HEALTHY,

@@ -15,6 +15,8 @@ import org.apache.commons.io.input.BOMInputStream;
 /**
  * Turns the bytes of files and request bodies into text. They are UTF-8, unless a byte order mark
  * declares UTF-16 or UTF-32. Nothing is guessed from the content. Not for applications.
+ *
+ * @hidden For mlog's own modules.
  */
 public final class UnicodeText {
     /** The byte order mark as a character. */

@@ -92,7 +92,7 @@ public final class Inspector {
         return ClusterFindings.diagnose(nodes(), Optional.of(topic), OptionalInt.empty());
     }
 
-    /** Returns {@link #findings(TopicPartition)} with their commands. */
+    /** As {@link #diagnoses(String)}, for one partition and its brokers. */
     public List<Diagnosis> diagnoses(TopicPartition partition) {
         return ClusterFindings.diagnose(
                 nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
@@ -144,15 +144,6 @@ public final class Inspector {
      */
     public List<Finding> findings(String topic) {
         return ClusterFindings.of(nodes(), Optional.of(topic), OptionalInt.empty());
-    }
-
-    /**
-     * Returns the problems of one partition and its brokers, one finding per cause, most severe
-     * first.
-     */
-    public List<Finding> findings(TopicPartition partition) {
-        return ClusterFindings.of(
-                nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
     }
 
     /**

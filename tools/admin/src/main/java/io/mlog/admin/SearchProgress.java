@@ -46,17 +46,6 @@ public record SearchProgress(
         missed = Collections.unmodifiableMap(new TreeMap<>(missed));
     }
 
-    /** Creates a search for the newest records first. */
-    public SearchProgress(
-            String topic,
-            RecordFilter filter,
-            List<Search.Match> matches,
-            List<Search.Span> spans,
-            List<Search.Span> lateSpans,
-            Map<Integer, String> missed) {
-        this(topic, filter, matches, spans, lateSpans, missed, false);
-    }
-
     /**
      * Returns this search, which must not have begun, with an order and a starting point.
      *
@@ -161,7 +150,7 @@ public record SearchProgress(
             spans.add(new Search.Span(each, from, to, OptionalLong.empty()));
             late.add(new Search.Span(each, to, log.end(), OptionalLong.empty()));
         }
-        return new SearchProgress(topic, filter, List.of(), spans, late, missed);
+        return new SearchProgress(topic, filter, List.of(), spans, late, missed, false);
     }
 
     SearchProgress step(LiveNodes nodes, int maxCount, OptionalInt cutBytes, List<String> columns) {

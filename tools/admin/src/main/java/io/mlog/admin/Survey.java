@@ -52,15 +52,6 @@ public record Survey(
         notes = List.copyOf(notes);
     }
 
-    /** Creates a survey without notes. */
-    public Survey(
-            List<Finding> findings,
-            List<DescribeCluster.Node> brokers,
-            List<DescribeLoad.Topic> topics,
-            List<GroupLag> groups) {
-        this(findings, brokers, topics, groups, List.of());
-    }
-
     /**
      * Whether a finding says that jobs of a share group have failed, although the cluster may be
      * healthy.

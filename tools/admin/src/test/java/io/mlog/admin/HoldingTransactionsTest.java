@@ -132,7 +132,8 @@ class HoldingTransactionsTest {
                                         "m", Optional.empty(), "app", "host", 1, List.of(ORDERS))),
                         List.of(new DescribeGroup.Offset(ORDERS, 4, 0)),
                         List.of());
-        GroupOverview held = new GroupOverview(group, Map.of(ORDERS, 9L), Set.of(), Set.of(ORDERS));
+        GroupOverview held =
+                new GroupOverview(group, Map.of(ORDERS, 9L), Set.of(), Set.of(ORDERS), Map.of());
         HoldingTransaction holding =
                 new HoldingTransaction(
                         ORDERS, OPEN, Optional.of(status("Ongoing", ORDERS)), List.of());

@@ -87,7 +87,13 @@ class InspectorTest {
     private SearchProgress step() {
         SearchProgress begun =
                 new SearchProgress(
-                        "orders", RecordFilter.ALL, List.of(), List.of(ALL), List.of(), Map.of());
+                        "orders",
+                        RecordFilter.ALL,
+                        List.of(),
+                        List.of(ALL),
+                        List.of(),
+                        Map.of(),
+                        false);
         return new Inspector(admin).searchOn(begun, 10, OptionalInt.empty());
     }
 

@@ -37,18 +37,9 @@ public record GroupOverview(
         gaps = Map.copyOf(gaps);
     }
 
-    /** Creates an overview of a group whose partitions were never restored. */
-    public GroupOverview(
-            DescribeGroup.Response group,
-            Map<TopicPartition, Long> ends,
-            Set<TopicPartition> drained,
-            Set<TopicPartition> heldBack) {
-        this(group, ends, drained, heldBack, Map.of());
-    }
-
     /** Creates an overview of a group whose partitions contain no transactions. */
     public GroupOverview(DescribeGroup.Response group, Map<TopicPartition, Long> ends) {
-        this(group, ends, Set.of(), Set.of());
+        this(group, ends, Set.of(), Set.of(), Map.of());
     }
 
     /**
@@ -71,27 +62,6 @@ public record GroupOverview(
             List<OffsetGap> gaps) {
         public Place {
             gaps = List.copyOf(gaps);
-        }
-
-        /** Creates a position in a partition that was never restored. */
-        public Place(
-                TopicPartition partition,
-                OptionalLong committed,
-                long committedAtMs,
-                OptionalLong end,
-                Optional<DescribeGroup.Member> member,
-                boolean drained) {
-            this(partition, committed, committedAtMs, end, member, drained, List.of());
-        }
-
-        /** Creates a position in a partition that contains no transactions. */
-        public Place(
-                TopicPartition partition,
-                OptionalLong committed,
-                long committedAtMs,
-                OptionalLong end,
-                Optional<DescribeGroup.Member> member) {
-            this(partition, committed, committedAtMs, end, member, false);
         }
 
         /**

@@ -15,6 +15,7 @@ import java.util.Optional;
  *     knows it
  * @param gaps the reasons why a coordinator may know the transaction even though {@code status} is
  *     empty
+ * @hidden For mlog's own modules.
  */
 public record HoldingTransaction(
         TopicPartition partition,

@@ -6,7 +6,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes numbers, times and lists as text. */
+/**
+ * Writes numbers, times and lists as text.
+ *
+ * @hidden For mlog's own modules.
+ */
 public final class Phrases {
     private static final long SECOND_MS = 1000;
 

@@ -82,7 +82,7 @@ final class PrivateKeys {
                         label.equals("PRIVATE KEY")
                                 ? decoded(body)
                                 : decryptPkcs8(decoded(body), password);
-                return unused -> key;
+                return _ -> key;
             }
             if (!label.equals("RSA PRIVATE KEY") && !label.equals("EC PRIVATE KEY")) {
                 throw unsupported();
@@ -213,7 +213,7 @@ final class PrivateKeys {
             if (key instanceof RSAKey own
                     && certificate.getPublicKey() instanceof RSAKey certified) {
                 return Optional.of(key)
-                        .filter(unused -> own.getModulus().equals(certified.getModulus()));
+                        .filter(_ -> own.getModulus().equals(certified.getModulus()));
             }
             Signature signature =
                     Signature.getInstance(

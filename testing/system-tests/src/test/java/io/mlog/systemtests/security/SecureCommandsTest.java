@@ -213,7 +213,9 @@ class SecureCommandsTest {
         QuotaEntity own = new QuotaEntity(Optional.of("guest"), Optional.empty());
         try (AdminClient guest =
                 AdminClient.connect(
-                        connection().login(node.onBehalfOf("User:guest", "127.0.0.1")).build())) {
+                        connection()
+                                .login(node.onBehalfOf("User:guest", List.of(), "127.0.0.1"))
+                                .build())) {
             List<Runnable> requests =
                     List.of(
                             guest::listUsers,

@@ -35,15 +35,6 @@ public final class Why {
             DescribeTopic.Response topic,
             int partition,
             DescribeCluster.Response cluster,
-            long nowMs) {
-        return partition(topic, partition, cluster, List.of(), nowMs);
-    }
-
-    /** Explains one partition, including its open transactions. */
-    public static Optional<List<String>> partition(
-            DescribeTopic.Response topic,
-            int partition,
-            DescribeCluster.Response cluster,
             List<HoldingTransaction> holding,
             long nowMs) {
         return topic.partitions().stream()
@@ -64,12 +55,6 @@ public final class Why {
      *
      * @param topic the topic as described by its partition leaders
      */
-    public static List<String> topic(
-            DescribeTopic.Response topic, DescribeCluster.Response cluster, long nowMs) {
-        return topic(topic, cluster, List.of(), nowMs);
-    }
-
-    /** Explains a topic, including its open transactions. */
     public static List<String> topic(
             DescribeTopic.Response topic,
             DescribeCluster.Response cluster,
@@ -133,24 +118,10 @@ public final class Why {
         return sentences;
     }
 
-    /** Explains a group. */
-    public static List<String> group(GroupOverview group, long nowMs) {
-        return group(group, List.of(), nowMs);
-    }
-
     /** Explains a group, including the transactions that block it. */
     public static List<String> group(
             GroupOverview group, List<HoldingTransaction> holding, long nowMs) {
         return GroupWhy.sentences(group, holding, nowMs);
-    }
-
-    /**
-     * Explains a share group, including the records that keep failing.
-     *
-     * @throws IllegalArgumentException if the group is not a share group
-     */
-    public static List<String> shareGroup(GroupLag lag) {
-        return shareGroup(lag, List.of());
     }
 
     /** Explains a share group, including the findings that brokers have reported about it. */

@@ -58,7 +58,7 @@ class ShareWhyTest {
         unfinished = List.of(held(START, 1, "m1"));
         events = List.of(new DescribeGroup.Event(NOW_MS - 4000, "JOINED", 3, "mailer joined"));
 
-        assertThat(Why.shareGroup(lag()))
+        assertThat(Why.shareGroup(lag(), List.of()))
                 .containsExactly(
                         "Group workers is a share group with 1 member and is Stable in epoch 3. Its coordinator is node-1.",
                         "The backlog is 40 records, with 1 in flight and 0 awaiting redelivery. The leaders have recently counted 6 redeliveries and 2 dead letters.",
@@ -72,7 +72,7 @@ class ShareWhyTest {
         backlog = 9;
         unfinished = List.of(held(START, 2, "m1"), held(21, 4, "m1"));
 
-        assertThat(Why.shareGroup(lag()))
+        assertThat(Why.shareGroup(lag(), List.of()))
                 .endsWith(
                         "The record at offset 21 of jobs-0 keeps failing: delivery 4 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12 s.",
                         "To print the record at offset 21 of jobs-0, run: mlog consume jobs --partition 0 --offset 21 --max 1 --uncommitted",
@@ -302,7 +302,11 @@ class ShareWhyTest {
 
     @Test
     void anOverviewOfAShareGroupIsNotBlamedForMissingCommits() {
-        assertThat(Why.group(new GroupOverview(lag().group(), Map.of(JOBS, 50L)), NOW_MS))
+        assertThat(
+                        Why.group(
+                                new GroupOverview(lag().group(), Map.of(JOBS, 50L)),
+                                List.of(),
+                                NOW_MS))
                 .noneMatch(sentence -> sentence.contains("commit"));
     }
 
@@ -372,7 +376,7 @@ class ShareWhyTest {
     }
 
     private String why() {
-        return String.join("\n", Why.shareGroup(lag()));
+        return String.join("\n", Why.shareGroup(lag(), List.of()));
     }
 
     private List<String> findings() {

@@ -27,6 +27,7 @@ class WhyTest {
                         Why.topic(
                                 topic(2, led("n1", List.of("n1", "n2"), log(10, 10))),
                                 cluster(),
+                                List.of(),
                                 NOW_MS))
                 .containsExactly(
                         "orders has 1 partition and replication factor 2; every partition has a leader, all"
@@ -39,7 +40,7 @@ class WhyTest {
         DescribeCluster.Response cluster = cluster(Optional.of(List.of("its disk is full")));
 
         assertThat(partition(healthy, cluster)).contains("n2 reports: its disk is full.");
-        assertThat(Why.topic(topic(2, healthy), cluster, NOW_MS).getFirst())
+        assertThat(Why.topic(topic(2, healthy), cluster, List.of(), NOW_MS).getFirst())
                 .endsWith("1 partition needs attention.");
     }
 
@@ -49,7 +50,7 @@ class WhyTest {
         DescribeCluster.Response cluster = cluster(Optional.empty());
 
         assertThat(partition(healthy, cluster)).contains("n2 did not report its health.");
-        assertThat(Why.topic(topic(2, healthy), cluster, NOW_MS).getFirst())
+        assertThat(Why.topic(topic(2, healthy), cluster, List.of(), NOW_MS).getFirst())
                 .endsWith("1 partition needs attention.");
     }
 
@@ -191,7 +192,7 @@ class WhyTest {
                 .anyMatch(line ->
                         line.startsWith("What to do: restart n1 with the existing data directory"))
                 .anyMatch(line -> line.startsWith("n2 (up) may be missing acknowledged records"));
-        assertThat(Why.topic(topic(2, partition), cluster("n1", "failed"), NOW_MS))
+        assertThat(Why.topic(topic(2, partition), cluster("n1", "failed"), List.of(), NOW_MS))
                 .contains("1 partition has no leader and cannot be read or written.");
     }
 
@@ -241,7 +242,7 @@ class WhyTest {
                         List.of("n1", "n2"),
                         Optional.empty());
 
-        assertThat(Why.topic(topic(2, partition), cluster(), NOW_MS).getFirst())
+        assertThat(Why.topic(topic(2, partition), cluster(), List.of(), NOW_MS).getFirst())
                 .endsWith("1 partition needs attention.");
         assertThat(partition(partition, cluster()))
                 .anyMatch(line -> line.startsWith("n2 did not report on this partition"));
@@ -278,6 +279,7 @@ class WhyTest {
                                 topic(1, led("n1", List.of("n1"), log(0, 0))),
                                 5,
                                 cluster(),
+                                List.of(),
                                 NOW_MS))
                 .isEmpty();
     }
@@ -293,7 +295,11 @@ class WhyTest {
                                 new DescribeGroup.Offset(P1, 90, NOW_MS - 45_000)),
                         List.of());
 
-        assertThat(Why.group(new GroupOverview(group, Map.of(P0, 1005L, P1, 90L)), NOW_MS))
+        assertThat(
+                        Why.group(
+                                new GroupOverview(group, Map.of(P0, 1005L, P1, 90L)),
+                                List.of(),
+                                NOW_MS))
                 .contains("The total lag is 1000 records.")
                 .anyMatch(line ->
                         line.startsWith(
@@ -311,7 +317,7 @@ class WhyTest {
                         List.of(new DescribeGroup.Offset(P0, 5, NOW_MS - 7_000)),
                         List.of());
 
-        assertThat(Why.group(new GroupOverview(group, Map.of(P0, 15L)), NOW_MS))
+        assertThat(Why.group(new GroupOverview(group, Map.of(P0, 15L)), List.of(), NOW_MS))
                 .contains("client-m1 at 127.0.0.1 (member m1) has a lag of 10 records.");
     }
 
@@ -332,7 +338,7 @@ class WhyTest {
                                 new DescribeGroup.Event(
                                         NOW_MS - 3000, "NOT_READY", 4, "there is no topic lines")));
 
-        assertThat(Why.group(new GroupOverview(group, Map.of()), NOW_MS))
+        assertThat(Why.group(new GroupOverview(group, Map.of()), List.of(), NOW_MS))
                 .contains(
                         "Group word-count uses the Kafka Streams (KIP-1071) protocol and is NotReady in epoch 4. Its coordinator is n2.",
                         "3 s ago: there is no topic lines")
@@ -350,7 +356,7 @@ class WhyTest {
                                 new DescribeGroup.Event(
                                         NOW_MS - 3000, "EXPIRED", 4, "m1 was removed: silent")));
 
-        assertThat(Why.group(new GroupOverview(group, Map.of(P0, 6L)), NOW_MS))
+        assertThat(Why.group(new GroupOverview(group, Map.of(P0, 6L)), List.of(), NOW_MS))
                 .contains(
                         "The group has no members, so nothing is being consumed. Its committed offsets are retained.",
                         "orders-0 has a lag of 1 record and is not assigned to any member.",
@@ -388,7 +394,7 @@ class WhyTest {
         assertThat(overview.places())
                 .extracting(GroupOverview.Place::lag)
                 .containsExactly(OptionalLong.of(-3), OptionalLong.of(2));
-        assertThat(Why.group(overview, NOW_MS))
+        assertThat(Why.group(overview, List.of(), NOW_MS))
                 .contains("The total lag is 2 records.")
                 .anySatisfy(sentence ->
                         assertThat(sentence)
@@ -397,7 +403,12 @@ class WhyTest {
 
     private static List<String> partition(
             DescribeTopic.Partition partition, DescribeCluster.Response cluster) {
-        return Why.partition(topic(partition.replicas().size(), partition), 0, cluster, NOW_MS)
+        return Why.partition(
+                        topic(partition.replicas().size(), partition),
+                        0,
+                        cluster,
+                        List.of(),
+                        NOW_MS)
                 .orElseThrow();
     }
 
