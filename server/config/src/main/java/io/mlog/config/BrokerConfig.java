@@ -109,6 +109,7 @@ public record BrokerConfig(
         NodeConfig node = NodeConfig.from(values);
         requireAddressForOthers(node);
         requireNoQuotedDirectory(values);
+        StorageConfig.requireOneDirectory(values.of(Settings.DATA_DIR));
         BucketConfig.requireComplete(values);
         TieringDefaults.requireStore(values);
         NetworkConfig network = NetworkConfig.from(values, frameBytes);

@@ -1,6 +1,7 @@
 package io.mlog.config;
 
 import io.mlog.core.replication.HighWatermark.Durability;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -39,6 +40,19 @@ public record StorageConfig(
         Settings.RECOVERY_THREADS.check((long) recoveryThreads);
         Settings.RETENTION_CHECK_INTERVAL_MS.check(retentionCheckIntervalMs);
         Settings.PRODUCER_ID_EXPIRATION_MS.check(producerIdExpirationMs);
+    }
+
+    /**
+     * Rejects a list of directories, such as Kafka's {@code log.dirs}. Ratis would split the path
+     * at a comma. With another separator, a directory that exists is taken to be meant.
+     */
+    public static void requireOneDirectory(Path dataDir) {
+        String path = dataDir.toAbsolutePath().toString();
+        if (path.contains(",") || (path.matches(".*[:; ]/.*") && !Files.isDirectory(dataDir))) {
+            throw new ConfigRefusedException(
+                    "data-dir '%s' looks like a list, but a broker has one data directory: give one path without a comma, and combine several disks with RAID or LVM"
+                            .formatted(path));
+        }
     }
 
     static StorageConfig from(SettingValues values) {

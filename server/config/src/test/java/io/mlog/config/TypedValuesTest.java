@@ -89,6 +89,30 @@ final class TypedValuesTest {
                 .hasMessageContainingAll("data-dir '" + typed + "'", "MLOG_DATA_DIR", advice);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/x/d1,/x/d2",
+                "/x/d1, /x/d2",
+                "d1,d2",
+                "/x/d1:/x/d2",
+                "/x/d1;/x/d2",
+                "/x/d1 /x/d2"
+            })
+    void aListOfDataDirectoriesIsRejected(String typed) {
+        assertThatThrownBy(() -> read(Map.of("MLOG_DATA_DIR", typed)))
+                .isInstanceOf(ConfigRefusedException.class)
+                .hasMessageContainingAll(typed, "one data directory");
+    }
+
+    @Test
+    void anExistingDataDirectoryMayLookLikeAList() throws IOException {
+        Path existing = Files.createDirectories(folder.resolve("d1:/d2"));
+
+        assertThat(read(Map.of("MLOG_DATA_DIR", existing.toString())).storage().dataDir())
+                .isEqualTo(existing);
+    }
+
     @Test
     void emptyVariablesAndEntriesCountAsNotGiven() throws IOException {
         Path file =

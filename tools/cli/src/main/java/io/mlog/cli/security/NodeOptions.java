@@ -1,5 +1,6 @@
 package io.mlog.cli.security;
 
+import io.mlog.config.StorageConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ final class NodeOptions {
 
     /** Nodes of one machine get a directory each. */
     Path dataDir(NodeAddress node, List<NodeAddress> peers, Path folder) {
+        dataDir.ifPresent(StorageConfig::requireOneDirectory);
         if (dataDir.isEmpty() && node.isLoopback()) {
             return folder.resolve("data");
         }
