@@ -77,7 +77,8 @@ import picocli.CommandLine.ScopeType;
             "  mlog help topic create"
         })
 public final class Mlog {
-    private static final CommandTree COMMANDS =
+    /** Every command of mlog. */
+    public static final CommandTree COMMANDS =
             CommandTree.of(
                     Mlog.class,
                     CommandTree.of(ServerCommand.class),
@@ -215,7 +216,7 @@ public final class Mlog {
         }
         CommandLine called = parsed.asCommandLineList().getLast();
         if (called.getCommand() instanceof Callable) {
-            SuggestionWriter.install(called);
+            SuggestionWriter.install(called, COMMANDS);
             return new CommandLine.RunLast().execute(parsed);
         }
         called.usage(called.getOut());

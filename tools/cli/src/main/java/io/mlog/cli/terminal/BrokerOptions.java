@@ -146,6 +146,15 @@ public class BrokerOptions {
         return login.forContext(addresses());
     }
 
+    /** The options of a command that connects to a cluster. */
+    static Optional<BrokerOptions> of(CommandSpec command) {
+        return command.mixins().values().stream()
+                .map(CommandSpec::userObject)
+                .filter(BrokerOptions.class::isInstance)
+                .map(BrokerOptions.class::cast)
+                .findFirst();
+    }
+
     /** The options with which another command reaches this cluster; empty if none are needed. */
     String forSuggestions() {
         Optional<String> named = context.or(() -> contextFlag);

@@ -84,6 +84,21 @@ public record CommandTree(Class<?> command, List<CommandTree> below) {
         return !Callable.class.isAssignableFrom(command);
     }
 
+    /**
+     * Whether the command that the words begin with connects to a cluster. For a command that needs
+     * a subcommand, whether any of those does.
+     */
+    boolean connects(List<String> words) {
+        for (CommandTree tree : below) {
+            if (!words.isEmpty() && tree.name().equals(words.getFirst())) {
+                return tree.connects(words.subList(1, words.size()));
+            }
+        }
+        return needsSubcommand()
+                ? below.stream().anyMatch(tree -> tree.connects(List.of()))
+                : BrokerOptions.of(new CommandLine(command).getCommandSpec()).isPresent();
+    }
+
     /** The names of the subcommands that the help lists. */
     public List<String> visibleNames() {
         return below.stream()
