@@ -10,6 +10,7 @@ import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.ListGroups;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -41,26 +42,47 @@ final class GroupListQuery {
                         new DescribeCluster.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
                 .thenCompose(cluster ->
                         leaderlessPartitions(cluster)
-                                .thenCompose(leaderless ->
-                                        leaderless.isEmpty()
-                                                ? groupsOf(cluster)
-                                                : retry(
-                                                        this::run,
-                                                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                                                        "some groups cannot be listed because there is no leader for %s %s of %s: start the brokers that host the replicas"
-                                                                .formatted(
-                                                                        leaderless.size() == 1
-                                                                                ? "partition"
-                                                                                : "partitions",
-                                                                        leaderless,
-                                                                        InternalTopics
-                                                                                .CONSUMER_OFFSETS))));
+                                .thenApply(GroupListQuery::withoutLeader)
+                                .exceptionally(unknown -> failedLeader(cluster, unknown))
+                                .thenCompose(obstacle ->
+                                        obstacle.map(this::startOver)
+                                                .orElseGet(() -> groupsOf(cluster))));
+    }
+
+    private CompletableFuture<List<ListGroups.Group>> startOver(String obstacle) {
+        return retry(
+                this::run,
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                "some groups cannot be listed because " + obstacle);
+    }
+
+    private static Optional<String> withoutLeader(List<Integer> partitions) {
+        return partitions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "there is no leader for %s %s of %s: start the brokers that host the replicas"
+                                .formatted(
+                                        partitions.size() == 1 ? "partition" : "partitions",
+                                        partitions,
+                                        InternalTopics.CONSUMER_OFFSETS));
     }
 
     /**
-     * Includes the partitions of a failed broker that is not fenced yet. Empty if the offsets topic
-     * does not exist, or this user may not describe it.
+     * If the offsets topic cannot be described, the leader of any partition may be a coordinator.
      */
+    private static Optional<String> failedLeader(DescribeCluster.Response cluster, Throwable why) {
+        if (MlogException.causeOf(why) instanceof MlogException error
+                && error.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            return Optional.empty();
+        }
+        return cluster.nodes().stream()
+                .filter(node -> node.state().equals("failed") && node.leads() > 0)
+                .findFirst()
+                .map(node ->
+                        node.id() + " is offline, and no other broker has taken over: start it");
+    }
+
+    /** Includes the partitions of a failed broker that is not fenced yet. */
     private CompletableFuture<List<Integer>> leaderlessPartitions(
             DescribeCluster.Response cluster) {
         List<String> asked = liveNodes(cluster).map(DescribeCluster.Node::id).toList();
@@ -73,8 +95,7 @@ final class GroupListQuery {
                                 .filter(partition ->
                                         partition.leaderNodeId().filter(asked::contains).isEmpty())
                                 .map(DescribeTopic.Partition::partition)
-                                .toList())
-                .exceptionally(unknown -> List.of());
+                                .toList());
     }
 
     private static Stream<DescribeCluster.Node> liveNodes(DescribeCluster.Response cluster) {
@@ -82,21 +103,22 @@ final class GroupListQuery {
     }
 
     private CompletableFuture<List<ListGroups.Group>> groupsOf(DescribeCluster.Response cluster) {
-        List<HostPort> nodes = liveNodes(cluster).map(DescribeCluster.Node::addr).toList();
+        List<DescribeCluster.Node> nodes = liveNodes(cluster).toList();
         CompletableFuture<Stream<ListGroups.Group>> all =
                 CompletableFuture.completedFuture(Stream.of());
-        for (HostPort node : nodes) {
+        for (DescribeCluster.Node node : nodes) {
             all =
                     all.thenCombine(
-                            groupsOf(node, nodes.size() == 1),
+                            groupsOf(node.addr(), nodes.size() == 1, node.leads() > 0),
                             (some, more) -> Stream.concat(some, more.stream()));
         }
         return all.thenApply(groups ->
                 groups.distinct().sorted(Comparator.comparing(ListGroups.Group::group)).toList());
     }
 
-    /** An unreachable broker is left out with a notice, unless it is the only one. */
-    private CompletableFuture<List<ListGroups.Group>> groupsOf(HostPort node, boolean alone) {
+    /** An unreachable broker is left out with a notice, unless it is the only one or a leader. */
+    private CompletableFuture<List<ListGroups.Group>> groupsOf(
+            HostPort node, boolean alone, boolean leads) {
         return caller.onLoop(() -> caller.once(node, new ListGroups.Request(), RESPONSE_MS))
                 .handle((response, failure) -> {
                     if (response instanceof ListGroups.Response listed) {
@@ -104,12 +126,18 @@ final class GroupListQuery {
                     }
                     if (response instanceof ErrorResponse error) {
                         return retry(
-                                () -> groupsOf(node, alone),
+                                () -> groupsOf(node, alone, leads),
                                 error.code(),
                                 node + ": " + error.message());
                     }
                     if (alone) {
                         return CompletableFuture.<List<ListGroups.Group>>failedFuture(failure);
+                    }
+                    if (leads) {
+                        return startOver(
+                                "the request to %s failed: %s"
+                                        .formatted(
+                                                node, MlogException.causeOf(failure).getMessage()));
                     }
                     caller.notice(
                             "the result is incomplete because the request to %s failed: %s"

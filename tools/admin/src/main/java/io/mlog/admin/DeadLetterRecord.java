@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topicId of the origin; empty in the dead letters of brokers before 0.4.0
  * @param headers the original record's headers; empty if the broker did not copy them
+ * @param reason why the record became a dead letter, shortened for display
  */
 record DeadLetterRecord(
         FetchedRecord record,
@@ -25,7 +27,10 @@ record DeadLetterRecord(
         TopicPartition origin,
         long originOffset,
         Optional<String> topicId,
-        Optional<List<RecordHeader>> headers) {
+        Optional<List<RecordHeader>> headers,
+        Optional<String> reason,
+        OptionalLong deliveries) {
+    private static final int MAX_REASON_CHARS = 100;
     private static final String PREFIX = "__dlq.errors.";
     private static final Pattern TOPIC = Pattern.compile("[\\w.-]{1,249}");
 
@@ -44,6 +49,7 @@ record DeadLetterRecord(
         if (group == null || !TOPIC.matcher(topic).matches() || partition < 0 || offset < 0) {
             return Optional.empty();
         }
+        long deliveries = number(last.get("delivery.count"), Integer.MAX_VALUE);
         int copied = (int) number(last.get("header.count"), record.headers().size());
         return Optional.of(
                 new DeadLetterRecord(
@@ -54,7 +60,12 @@ record DeadLetterRecord(
                         Optional.ofNullable(last.get("topic.id")),
                         copied < 0
                                 ? Optional.empty()
-                                : Optional.of(record.headers().subList(0, copied))));
+                                : Optional.of(record.headers().subList(0, copied)),
+                        Optional.ofNullable(last.get("message"))
+                                .map(text ->
+                                        text.substring(
+                                                0, Math.min(text.length(), MAX_REASON_CHARS))),
+                        deliveries < 0 ? OptionalLong.empty() : OptionalLong.of(deliveries)));
     }
 
     /** Whether the key and the value were certainly copied. */

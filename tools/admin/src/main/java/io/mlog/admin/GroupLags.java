@@ -8,12 +8,17 @@ import io.mlog.client.ClusterQueries;
 import io.mlog.client.Deadline;
 import io.mlog.client.LiveNodes;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
+import io.mlog.model.Plural;
 import io.mlog.model.ReplayGroups;
+import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListGroupLags;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.PartitionOffset;
@@ -42,6 +47,7 @@ final class GroupLags {
     private final ClusterCaller caller;
     private final LiveNodes nodes;
     private final Set<String> incomplete = new TreeSet<>();
+    private final Set<String> responded = new TreeSet<>();
     private int denied;
 
     GroupLags(ClusterCaller caller, LiveNodes nodes) {
@@ -62,14 +68,16 @@ final class GroupLags {
         return lags(List.of(group)).get(0);
     }
 
-    List<GroupLag> all() {
-        return all(group -> true);
+    /** As {@link #all}, with the reasons why groups may be missing. */
+    GroupList<GroupLag> list(Predicate<ListGroups.Group> wanted) {
+        Optional<List<DescribeTopic.Partition>> coordinated = offsetsPartitions();
+        return new GroupList<>(all(wanted), gaps(coordinated));
     }
 
     /** The furthest behind first; without groups that vanish or move meanwhile. */
     List<GroupLag> all(Predicate<ListGroups.Group> wanted) {
         Map<String, DescribeGroup.Response> groups = new TreeMap<>();
-        var lists = nodes.ask(new ListGroups.Request());
+        var lists = listGroups();
         nodes.members().stream()
                 .filter(node -> node.state().equals("up") && !lists.containsKey(node))
                 .forEach(node -> incomplete.add(node.id()));
@@ -91,7 +99,8 @@ final class GroupLags {
      * By name. The groups of a broker that cannot estimate them, such as an older one, are
      * irregular.
      */
-    List<LagEstimate> estimates(Optional<String> topic, boolean inTime) {
+    GroupList<LagEstimate> estimates(Optional<String> topic, boolean inTime) {
+        Optional<List<DescribeTopic.Partition>> coordinated = offsetsPartitions();
         Map<DescribeCluster.Node, ListGroupLags.Response> answers = totals(topic);
         Map<String, ListGroupLags.Group> totals = new HashMap<>();
         answers.values()
@@ -102,7 +111,7 @@ final class GroupLags {
                         : Map.of();
         long nowMs = System.currentTimeMillis();
         Map<String, LagEstimate> estimates = new TreeMap<>();
-        nodes.ask(new ListGroups.Request())
+        listGroups()
                 .forEach((node, listed) -> {
                     for (ListGroups.Group group : listed.groups()) {
                         ListGroupLags.Group total = totals.get(group.group());
@@ -129,7 +138,62 @@ final class GroupLags {
                         }
                     }
                 });
-        return List.copyOf(estimates.values());
+        return new GroupList<>(List.copyOf(estimates.values()), gaps(coordinated));
+    }
+
+    private Map<DescribeCluster.Node, ListGroups.Response> listGroups() {
+        var lists = nodes.ask(new ListGroups.Request());
+        lists.keySet().forEach(node -> responded.add(node.id()));
+        return lists;
+    }
+
+    /** The partitions whose leaders are the coordinators; empty if they cannot be described. */
+    private Optional<List<DescribeTopic.Partition>> offsetsPartitions() {
+        String topic = InternalTopics.CONSUMER_OFFSETS;
+        if (!nodes.may(Operation.DESCRIBE, ResourceType.TOPIC, topic)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    caller.await(caller.topic(topic, false, caller.requestDeadline()))
+                            .partitions());
+        } catch (MlogException e) {
+            return e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                    ? Optional.of(List.of())
+                    : Optional.empty();
+        }
+    }
+
+    /** Without the partitions, any broker that has not responded may be a coordinator. */
+    private List<String> gaps(Optional<List<DescribeTopic.Partition>> partitions) {
+        List<Optional<String>> coordinators =
+                partitions
+                        .map(all -> all.stream().map(DescribeTopic.Partition::leaderNodeId))
+                        .orElseGet(
+                                () -> nodes.members().stream().map(node -> Optional.of(node.id())))
+                        .toList();
+        List<String> silent =
+                coordinators.stream()
+                        .flatMap(Optional::stream)
+                        .filter(node -> !responded.contains(node) || incomplete.contains(node))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        long leaderless = coordinators.stream().filter(Optional::isEmpty).count();
+        List<String> gaps = new ArrayList<>();
+        if (!silent.isEmpty()) {
+            gaps.add(
+                    "The groups of %s are unknown right now. To see why, run mlog why cluster."
+                            .formatted(String.join(", ", silent)));
+        }
+        if (leaderless > 0) {
+            gaps.add(
+                    "Some groups are unknown, because %s of %s cannot elect a leader. Start the brokers that host the replicas."
+                            .formatted(
+                                    Plural.of(leaderless, "partition"),
+                                    InternalTopics.CONSUMER_OFFSETS));
+        }
+        return gaps;
     }
 
     private Map<DescribeCluster.Node, ListGroupLags.Response> totals(Optional<String> topic) {

@@ -135,7 +135,7 @@ public final class Inspector {
      * @param inTime whether to estimate the time lag too, which reads one or two records for each
      *     group
      */
-    public List<LagEstimate> estimateLags(Optional<String> topic, boolean inTime) {
+    public GroupList<LagEstimate> estimateLags(Optional<String> topic, boolean inTime) {
         return new GroupLags(caller, nodes()).estimates(topic, inTime);
     }
 
@@ -186,9 +186,9 @@ public final class Inspector {
         return new GroupLags(caller, nodes()).one(group);
     }
 
-    /** Returns the lag of every group, highest first. */
-    public List<GroupLag> lags() {
-        return new GroupLags(caller, nodes()).all();
+    /** Like {@link #lags}, with the reasons why groups may be missing. */
+    public GroupList<GroupLag> listLags(Predicate<ListGroups.Group> wanted) {
+        return new GroupLags(caller, nodes()).list(wanted);
     }
 
     /** Returns the lag of the groups that {@code wanted} accepts, highest first. */

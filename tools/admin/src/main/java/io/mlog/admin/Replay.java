@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -59,8 +60,14 @@ public final class Replay {
     /** Offsets of the dead-letter topic; {@code to} is exclusive. */
     public record Range(int partition, long from, long to) {}
 
-    /** A record in a partition of the dead-letter topic. */
-    public record Entry(int partition, FetchedRecord record) {}
+    /**
+     * A record in a partition of the dead-letter topic, with what its headers say of the failure.
+     */
+    public record Entry(
+            int partition,
+            FetchedRecord record,
+            Optional<String> reason,
+            OptionalLong deliveries) {}
 
     /** Dead letters that stay pending for one reason, with the location of the first. */
     public record Problem(String reason, long count, int partition, long offset) {
@@ -77,7 +84,7 @@ public final class Replay {
      * @param withoutHeaders how many of these have no known headers, because the headers were not
      *     copied and the original is deleted
      * @param unverified how many of these come from an original that only its timestamp identifies
-     * @param sample the first 20 dead letters of a preview
+     * @param sample the first 100 dead letters of a preview
      * @param rest the ranges for the next step; empty at the end
      */
     public record Step(
@@ -199,6 +206,7 @@ public final class Replay {
         Set<String> readers = new TreeSet<>();
         new Inspector(admin)
                 .estimateLags(Optional.of(topic), false)
+                .groups()
                 .forEach(each -> readers.add(each.group().group()));
         ClusterCaller caller = admin.caller();
         for (ListGroups.Group listed : admin.listGroups()) {

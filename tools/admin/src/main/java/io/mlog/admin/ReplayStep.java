@@ -27,7 +27,7 @@ final class ReplayStep {
     private static final int PAGE_RECORDS = 100;
     private static final int PAGE_BYTES = 256 << 10;
     private static final int BYTES_PER_HEADER = 50;
-    private static final int SAMPLE_RECORDS = 20;
+    private static final int SAMPLE_RECORDS = 100;
 
     /** Of the 4,096 characters of a commit, the rest is for a page that is sent only in part. */
     private static final int MAX_METADATA_CHARS = 3500;
@@ -169,7 +169,12 @@ final class ReplayStep {
                         jobs.add(job);
                         readBytes += sizeOf(job.record());
                         if (action == Replay.Action.PREVIEW && sample.size() < SAMPLE_RECORDS) {
-                            sample.add(new Replay.Entry(partition.partition(), letter.record()));
+                            sample.add(
+                                    new Replay.Entry(
+                                            partition.partition(),
+                                            letter.record(),
+                                            letter.reason(),
+                                            letter.deliveries()));
                         }
                     });
         }

@@ -1,7 +1,6 @@
 package io.mlog.console;
 
 import io.mlog.client.ClientList;
-import io.mlog.model.Principals;
 import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListClients.Client;
 import java.util.Comparator;
@@ -25,31 +24,34 @@ final class ClientViews {
     /** {@code gaps} says what the list may lack. */
     record Clients(Rows<Client> clients, List<String> gaps, long nowMs) {}
 
+    /**
+     * The parameters {@code topic} and {@code user} are parts of names. With {@code producers}, the
+     * list has the producers of exactly that topic.
+     */
     static Clients list(Visit visit, Query query) {
-        Optional<String> topic = query.optional("topic");
+        Optional<String> produced = query.optional("topic").filter(_ -> query.flag("producers"));
         ClientList list =
-                visit.inspect()
-                        .clients(
-                                new ListClients.Request(
-                                        topic,
-                                        query.optional("user")
-                                                .map(name ->
-                                                        Principals.isWellFormed(name)
-                                                                ? name
-                                                                : Principals.ofUser(name))));
+                visit.inspect().clients(new ListClients.Request(produced, Optional.empty()));
         List<Client> shown =
                 list.clients().stream()
+                        .filter(client -> query.isPartOf("user", client.principal()))
                         .filter(client ->
-                                !query.flag("producers")
-                                        || client.topics().stream()
-                                                .anyMatch(use ->
-                                                        use.produces()
-                                                                && topic.orElse(use.topic())
-                                                                        .equals(use.topic())))
+                                produced.map(topic -> produces(client, topic))
+                                        .orElseGet(() -> usesTopic(client, query)))
                         .toList();
         return new Clients(
                 Rows.of(shown, query, COLUMNS, client -> client),
                 list.gaps(),
                 System.currentTimeMillis());
+    }
+
+    private static boolean produces(Client client, String topic) {
+        return client.topics().stream()
+                .anyMatch(use -> use.produces() && use.topic().equals(topic));
+    }
+
+    private static boolean usesTopic(Client client, Query query) {
+        return !query.flag("topic")
+                || client.topics().stream().anyMatch(use -> query.isPartOf("topic", use.topic()));
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.console;
 
 import io.mlog.admin.Examination;
+import io.mlog.admin.GroupList;
 import io.mlog.admin.LagEstimate;
 import io.mlog.admin.Survey;
 import io.mlog.model.InternalTopics;
@@ -55,7 +56,9 @@ final class ClusterViews {
             long unexamined,
             Rows<FindingRow> notes,
             boolean partial,
-            long internalPartitions) {}
+            long internalPartitions,
+            List<String> groupGaps,
+            boolean partialTotals) {}
 
     static Who visitor(Visit visit, Query query) {
         HttpSender visitor = query.request().client();
@@ -80,7 +83,8 @@ final class ClusterViews {
     }
 
     static Overview overview(Visit visit, int maxExamined) {
-        List<LagEstimate> groups = estimates(visit);
+        GroupList<LagEstimate> estimates = estimates(visit);
+        List<LagEstimate> groups = estimates.groups();
         Set<String> examined =
                 groups.stream()
                         .sorted(LagEstimate.mostSuspiciousFirst())
@@ -130,15 +134,17 @@ final class ClusterViews {
                 survey.topics().stream()
                         .filter(topic -> InternalTopics.contains(topic.name()))
                         .mapToLong(DescribeLoad.Topic::partitions)
-                        .sum());
+                        .sum(),
+                estimates.gaps(),
+                topics.stream().anyMatch(topic -> topic.led() < topic.partitions()));
     }
 
-    /** The survey reports it if the groups cannot be listed. */
-    private static List<LagEstimate> estimates(Visit visit) {
+    /** The survey reports why the groups cannot be listed. */
+    private static GroupList<LagEstimate> estimates(Visit visit) {
         try {
             return visit.inspect().estimateLags(Optional.empty(), true);
         } catch (MlogException unavailable) {
-            return List.of();
+            return new GroupList<>(List.of(), List.of("The groups are unknown right now."));
         }
     }
 

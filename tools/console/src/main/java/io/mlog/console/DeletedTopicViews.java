@@ -54,8 +54,16 @@ final class DeletedTopicViews {
                 all.unreachable());
     }
 
-    /** Without the parameter {@code as}, the broker proposes a name. */
+    /**
+     * Without the parameter {@code as}, the broker proposes a name. With {@code reclaim}, the topic
+     * takes its former name from the topic that has it.
+     */
     static UndeleteTopic.Response plan(Visit visit, Query query) {
+        if (query.flag("reclaim")) {
+            return visit.admin()
+                    .deletedTopics()
+                    .planReclaimName(query.text("topic"), Optional.of(id(query)));
+        }
         return visit.admin()
                 .deletedTopics()
                 .planUndelete(query.text("topic"), Optional.of(id(query)), query.optional("as"));
@@ -72,7 +80,9 @@ final class DeletedTopicViews {
                         false,
                         query.lines().toList(),
                         List.of());
-        return visit.admin().deletedTopics().undelete(shown);
+        return query.flag("reclaim")
+                ? visit.admin().deletedTopics().reclaimName(shown)
+                : visit.admin().deletedTopics().undelete(shown);
     }
 
     static DiscardDeletedTopics.Response discard(Visit visit, Query query) {

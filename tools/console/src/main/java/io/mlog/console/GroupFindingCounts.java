@@ -26,7 +26,7 @@ final class GroupFindingCounts {
 
     /** The groups that were not examined count as notes with the cause GROUPS_UNKNOWN. */
     static GroupCounts of(Inspector inspector) {
-        List<LagEstimate> all = inspector.estimateLags(Optional.empty(), true);
+        List<LagEstimate> all = inspector.estimateLags(Optional.empty(), true).groups();
         // Describing an unloaded group would load it.
         List<String> chosen =
                 all.stream()

@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;
 import static java.util.Comparator.comparingLong;
 
+import io.mlog.admin.GroupList;
 import io.mlog.admin.LagEstimate;
 import io.mlog.admin.PendingDeadLetters;
 import io.mlog.admin.SeekPlan;
@@ -97,6 +98,8 @@ final class GroupViews {
         }
     }
 
+    record Groups(Rows<Listed> groups, List<String> gaps) {}
+
     record Uncommitted(TopicPartition partition, long records) {}
 
     record Place(
@@ -144,32 +147,33 @@ final class GroupViews {
     }
 
     /** Only an order that the estimates cannot give needs the exact lag of every group. */
-    static Rows<Listed> list(Visit visit, Query query) {
+    static Groups list(Visit visit, Query query) {
         String column = query.optional("sort").orElse("name").replace("-", "");
         if (!ESTIMATED_COLUMNS.containsKey(column)) {
+            GroupList<GroupLag> exact = visit.allLags();
             Rows<GroupLag> sorted =
                     Rows.of(
-                            visit.allLags().stream()
+                            exact.groups().stream()
                                     .filter(lag -> query.likes(lag.group().group()))
                                     .sorted(comparing(lag -> lag.group().group()))
                                     .toList(),
                             query,
                             COLUMNS,
                             lag -> lag);
-            return sorted.with(Listed.of(visit, sorted.rows()));
+            return new Groups(sorted.with(Listed.of(visit, sorted.rows())), exact.gaps());
         }
+        GroupList<LagEstimate> estimates =
+                visit.inspect().estimateLags(Optional.empty(), column.equals("waitingMs"));
         Rows<String> page =
                 Rows.of(
-                        visit
-                                .inspect()
-                                .estimateLags(Optional.empty(), column.equals("waitingMs"))
-                                .stream()
+                        estimates.groups().stream()
                                 .filter(each -> query.likes(each.group().group()))
                                 .toList(),
                         query,
                         ESTIMATED_COLUMNS,
                         each -> each.group().group());
-        List<GroupLag> lags = new ArrayList<>(lags(visit, Set.copyOf(page.rows())));
+        GroupList<GroupLag> shown = lags(visit, Set.copyOf(page.rows()), estimates.gaps());
+        List<GroupLag> lags = new ArrayList<>(shown.groups());
         lags.sort(comparingInt(lag -> page.rows().indexOf(lag.group().group())));
         if (column.equals("waitingMs") || column.equals("records")) {
             // The estimates select the page. Its rows are in the order of the values that they
@@ -179,13 +183,17 @@ final class GroupViews {
                             lag -> column.equals("records") ? lag.records() : lag.waitingMs());
             lags.sort(query.text("sort").startsWith("-") ? order.reversed() : order);
         }
-        return page.with(Listed.of(visit, lags));
+        return new Groups(page.with(Listed.of(visit, lags)), shown.gaps());
     }
 
-    static List<GroupLag> lags(Visit visit, Set<String> groups) {
-        return groups.isEmpty()
-                ? List.of()
-                : visit.inspect().lags(group -> groups.contains(group.group()));
+    /** The exact lags of groups that were chosen from a list with these {@code gaps}. */
+    static GroupList<GroupLag> lags(Visit visit, Set<String> groups, List<String> gaps) {
+        if (groups.isEmpty()) {
+            return new GroupList<>(List.of(), gaps);
+        }
+        GroupList<GroupLag> exact =
+                visit.inspect().listLags(group -> groups.contains(group.group()));
+        return new GroupList<>(exact.groups(), exact.gaps().isEmpty() ? gaps : exact.gaps());
     }
 
     static Group one(Visit visit, Query query) {

@@ -90,8 +90,13 @@ record Query(Http.Request request) {
 
     /** Whether a name has the parameter {@code like} in it, in whatever case. */
     boolean likes(String name) {
+        return isPartOf("like", name);
+    }
+
+    /** Whether a name contains the value of a parameter, in whatever case. */
+    boolean isPartOf(String parameter, String name) {
         return name.toLowerCase(Locale.ROOT)
-                .contains(optional("like").orElse("").toLowerCase(Locale.ROOT));
+                .contains(optional(parameter).orElse("").toLowerCase(Locale.ROOT));
     }
 
     /** The lines of the body that are not blank. */

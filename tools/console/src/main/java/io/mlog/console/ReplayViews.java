@@ -7,6 +7,7 @@ import io.mlog.protocol.RecordFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of the dialog that replays dead letters. The browser keeps the ranges between them. */
@@ -23,7 +24,9 @@ final class ReplayViews {
             long offset,
             long timestampMs,
             @Nullable Data key,
-            @Nullable Data value) {}
+            @Nullable Data value,
+            Optional<String> reason,
+            OptionalLong deliveries) {}
 
     record Step(
             Map<String, Long> topics,
@@ -94,7 +97,9 @@ final class ReplayViews {
                 record.offset(),
                 record.timestampMs(),
                 shortened(record.key()),
-                shortened(record.value()));
+                shortened(record.value()),
+                letter.reason(),
+                letter.deliveries());
     }
 
     private static @Nullable Data shortened(@Nullable Bytes bytes) {

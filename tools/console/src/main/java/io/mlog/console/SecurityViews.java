@@ -10,6 +10,7 @@ import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
 import io.mlog.model.RoleMember;
 import io.mlog.model.ScramMechanism;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeSecurity;
 import io.mlog.protocol.ExplainAccess;
 import io.mlog.protocol.ListAcls;
@@ -154,42 +155,54 @@ final class SecurityViews {
     }
 
     /** The most recent of all brokers, by the minute, so that repeated denials keep their rows. */
-    static List<Denial> denials(Visit visit) {
+    static Reported<Denial> denials(Visit visit) {
+        Map<String, DescribeSecurity.Response> reports = visit.inspect().security();
         List<Denial> all = new ArrayList<>();
-        visit.inspect()
-                .security()
-                .forEach((node, report) ->
-                        report.denials()
-                                .forEach(each ->
-                                        all.add(
-                                                new Denial(
-                                                        node,
-                                                        report.acls().equals("trial"),
-                                                        each))));
-        return all.stream()
-                .sorted(
-                        comparingLong((Denial each) -> -each.denial.lastMs() / 60_000)
-                                .thenComparing(each -> each.denial.principal())
-                                .thenComparing(each -> each.denial.name())
-                                .thenComparing(each -> each.denial.operation()))
-                .limit(MAX_DENIALS)
-                .toList();
+        reports.forEach((node, report) ->
+                report.denials()
+                        .forEach(each ->
+                                all.add(new Denial(node, report.acls().equals("trial"), each))));
+        return Reported.by(
+                visit,
+                reports.keySet(),
+                all.stream()
+                        .sorted(
+                                comparingLong((Denial each) -> -each.denial.lastMs() / 60_000)
+                                        .thenComparing(each -> each.denial.principal())
+                                        .thenComparing(each -> each.denial.name())
+                                        .thenComparing(each -> each.denial.operation()))
+                        .limit(MAX_DENIALS)
+                        .toList());
     }
 
     /** Those that expire first come first. */
-    static List<Certificate> certificates(Visit visit) {
+    static Reported<Certificate> certificates(Visit visit) {
+        Map<String, DescribeSecurity.Response> reports = visit.inspect().security();
         Map<DescribeSecurity.Certificate, List<String>> nodes = new LinkedHashMap<>();
-        visit.inspect()
-                .security()
-                .forEach((node, report) ->
-                        report.certificates()
-                                .forEach(each ->
-                                        nodes.computeIfAbsent(each, _ -> new ArrayList<>())
-                                                .add(node)));
-        return nodes.entrySet().stream()
-                .map(each ->
-                        new Certificate(each.getKey(), each.getValue().stream().sorted().toList()))
-                .sorted(comparingLong(each -> each.certificate.expiresMs()))
-                .toList();
+        reports.forEach((node, report) ->
+                report.certificates()
+                        .forEach(each ->
+                                nodes.computeIfAbsent(each, _ -> new ArrayList<>()).add(node)));
+        return Reported.by(
+                visit,
+                reports.keySet(),
+                nodes.entrySet().stream()
+                        .map(each ->
+                                new Certificate(
+                                        each.getKey(), each.getValue().stream().sorted().toList()))
+                        .sorted(comparingLong(each -> each.certificate.expiresMs()))
+                        .toList());
+    }
+
+    /** Rows that each broker reports of itself, and the brokers that did not respond. */
+    record Reported<T>(List<T> rows, List<String> silent) {
+        static <T> Reported<T> by(Visit visit, Set<String> responded, List<T> rows) {
+            return new Reported<>(
+                    rows,
+                    visit.admin().describeCluster().nodes().stream()
+                            .map(DescribeCluster.Node::id)
+                            .filter(node -> !responded.contains(node))
+                            .toList());
+        }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingDouble;
 import static java.util.Comparator.comparingInt;
 import static java.util.Comparator.comparingLong;
 
+import io.mlog.admin.GroupList;
 import io.mlog.admin.LagEstimate;
 import io.mlog.admin.why.GroupLag;
 import io.mlog.model.ErrorCode;
@@ -55,6 +56,7 @@ final class TopicViews {
 
     private TopicViews() {}
 
+    /** {@code partial} if the totals lack partitions whose leader did not respond. */
     record Summary(
             String name,
             int partitions,
@@ -65,7 +67,8 @@ final class TopicViews {
             long uploadLagMs,
             Optional<Double> perSecond,
             String health,
-            Optional<DescribeLoad.Retention> retention) {
+            Optional<DescribeLoad.Retention> retention,
+            boolean partial) {
         static Summary of(DescribeLoad.Topic topic, Visit.Look look) {
             return new Summary(
                     topic.name(),
@@ -77,7 +80,8 @@ final class TopicViews {
                     topic.uploadLagMs(),
                     Optional.ofNullable(look.rates().get(topic.name())),
                     TopicHealth.of(topic).word(),
-                    topic.retention());
+                    topic.retention(),
+                    topic.led() < topic.partitions());
         }
     }
 
@@ -100,7 +104,8 @@ final class TopicViews {
             Optional<Extent> log,
             List<Long> readers) {}
 
-    record Partitions(Rows<Partition> partitions, Rows<GroupViews.Summary> readers) {}
+    record Partitions(
+            Rows<Partition> partitions, Rows<GroupViews.Summary> readers, List<String> gaps) {}
 
     static Rows<Summary> list(Visit visit, Query query) {
         Visit.Look look = visit.look();
@@ -178,24 +183,34 @@ final class TopicViews {
                 visit.admin().describeTopicByLeaders(topic).partitions().stream()
                         .sorted(Comparator.comparing(TopicViews::isWell))
                         .toList();
-        List<LagEstimate> readers = visit.inspect().estimateLags(Optional.of(topic), true);
+        GroupList<LagEstimate> estimates = visit.inspect().estimateLags(Optional.of(topic), true);
+        List<LagEstimate> readers = estimates.groups();
         Set<String> names =
                 readers.stream()
                         .sorted(comparingLong(LagEstimate::waitingMs).reversed())
                         .limit(MAX_READERS)
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
+        GroupList<GroupLag> exact = GroupViews.lags(visit, names, estimates.gaps());
         List<GroupLag> shown =
-                GroupViews.lags(visit, names).stream()
+                exact.groups().stream()
                         .map(group -> within(topic, group))
-                        .filter(group -> !group.lags().isEmpty())
+                        .filter(TopicViews::isReader)
                         .sorted(GroupViews.MOST_DELAYED)
                         .toList();
         return new Partitions(
                 Rows.of(all, query, PARTITION_COLUMNS, each -> partition(topic, each, shown)),
                 new Rows<>(
                         readers.size() > MAX_READERS ? readers.size() : shown.size(),
-                        shown.stream().map(GroupViews.Summary::of).toList()));
+                        shown.stream().map(GroupViews.Summary::of).toList()),
+                exact.gaps());
+    }
+
+    /** A group has no lag in a partition that is offline. */
+    private static boolean isReader(GroupLag group) {
+        return !group.lags().isEmpty()
+                || !group.group().offsets().isEmpty()
+                || group.share().filter(share -> !share.partitions().isEmpty()).isPresent();
     }
 
     private static GroupLag within(String topic, GroupLag group) {

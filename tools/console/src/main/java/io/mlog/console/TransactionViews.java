@@ -6,6 +6,7 @@ import static java.util.Comparator.comparingLong;
 
 import io.mlog.client.TransactionList;
 import io.mlog.client.why.HoldingTransaction;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.TransactionStatus;
 import java.util.Comparator;
@@ -60,9 +61,11 @@ final class TransactionViews {
                                             .orElseGet(() -> unknown(each, nowMs)))
                             .distinct();
             gaps =
-                    open.stream()
-                            .filter(each -> each.status().isEmpty())
-                            .flatMap(each -> each.gaps().stream())
+                    Stream.concat(
+                                    open.stream()
+                                            .filter(each -> each.status().isEmpty())
+                                            .flatMap(each -> each.gaps().stream()),
+                                    offlinePartitions(visit, query.text("topic")))
                             .distinct()
                             .toList();
         } else {
@@ -77,6 +80,15 @@ final class TransactionViews {
                         COLUMNS,
                         row -> row),
                 gaps);
+    }
+
+    /** Only a partition's leader knows its open transactions. */
+    private static Stream<String> offlinePartitions(Visit visit, String topic) {
+        return visit.look().topics().stream()
+                .filter(each -> each.name().equals(topic) && each.led() < each.partitions())
+                .map(each ->
+                        "no leader responded for "
+                                + Plural.of(each.partitions() - each.led(), "partition"));
     }
 
     private static Row row(TransactionStatus status, long nowMs) {

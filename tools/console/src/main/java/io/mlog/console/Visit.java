@@ -1,6 +1,7 @@
 package io.mlog.console;
 
 import io.mlog.admin.ClientPool;
+import io.mlog.admin.GroupList;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.TopicRates;
 import io.mlog.admin.why.GroupLag;
@@ -97,8 +98,8 @@ final class Visit {
     }
 
     /** The exact lag of every group, which is expensive in a large cluster. */
-    List<GroupLag> allLags() {
-        return visitor.lags.get(_ -> memory.complete(() -> inspect().lags()));
+    GroupList<GroupLag> allLags() {
+        return visitor.lags.get(_ -> memory.complete(() -> inspect().listLags(_ -> true)));
     }
 
     /** The next results are new ones. */

@@ -1,10 +1,10 @@
 package io.mlog.console;
 
 import io.mlog.admin.ClientPool;
+import io.mlog.admin.GroupList;
 import io.mlog.admin.why.GroupLag;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.Frame;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -13,7 +13,7 @@ import java.util.function.Function;
 final class Visitor {
     final Kept<Visit.Look> look = new Kept<>();
     final Kept<ClusterViews.Overview> overview = new Kept<>();
-    final Kept<List<GroupLag>> lags = new Kept<>();
+    final Kept<GroupList<GroupLag>> lags = new Kept<>();
 
     private final ClientPool.Entry clients;
     private final Map<Integer, ConsoleMemory.Account> accountsByClient = new ConcurrentHashMap<>();

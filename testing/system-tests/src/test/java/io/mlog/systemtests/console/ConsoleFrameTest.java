@@ -3,8 +3,11 @@ package io.mlog.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.TestBroker;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What all pages share: paging, late errors and the icon. */
+/** What all pages share: paging, late errors, the icon and the read-only mode. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleFrameTest {
@@ -73,6 +76,38 @@ final class ConsoleFrameTest {
         admin.createTopic("deep");
 
         visit("/topics").follow("deep").follow("Configs").play("iconLoads");
+    }
+
+    @Test
+    void aReadOnlyConsoleShowsRecordsAndOffersNoAction(@TempDir Path directory) throws Exception {
+        try (TestBroker guarded = TestBroker.in(directory).flag("--console", "read");
+                AdminClient client = AdminClient.connect(guarded.address())) {
+            guarded.start();
+            TopicPartition news = new TopicPartition("news", 0);
+            client.produce(news, NewRecord.of("first"));
+            client.produce(news, NewRecord.of("second"));
+            client.commitOffset("readers", news, 0);
+            client.createTopic("old");
+            client.deleteTopic("old");
+
+            browser.visit("http://" + guarded.address() + "/topics/news")
+                    .see("read-only")
+                    .play("firstRecords", "second", "first")
+                    .play("offers")
+                    .accessible();
+            for (String page :
+                    List.of(
+                            "/topics/news/record?partition=0&offset=1",
+                            "/topics/news/partitions",
+                            "/topics/news/settings",
+                            "/topics?deleted=1",
+                            "/groups?name=readers",
+                            "/console/schemas",
+                            "/console/security/acls",
+                            "/console/security/quotas")) {
+                browser.open(page).play("offers");
+            }
+        }
     }
 
     private Browser visit(String path) throws Exception {

@@ -540,7 +540,7 @@ class ConsoleTest {
                     .containsExactly("AT_TRANSACTION");
             visit("/topics/ledger")
                     .see("A transaction has been open")
-                    .see("Whole topic: 1 record")
+                    .see("1 record before the open transaction")
                     .play("countsOfRecords", "1");
             producer.abortTransaction();
         }

@@ -112,7 +112,7 @@ abstract class LagMistakes {
             assertThat(queue.partitionsToOffsetInfo("queue").get())
                     .hasEntrySatisfying(ORDERS, info -> assertThat(info.lag()).contains(lag));
             assertThat(new Inspector(admin).lag("queue").records()).isEqualTo(lag);
-            assertThat(new Inspector(admin).estimateLags(Optional.empty(), false))
+            assertThat(new Inspector(admin).estimateLags(Optional.empty(), false).groups())
                     .extracting(LagEstimate::records)
                     .containsExactly(total, lag);
             assertThat(charted(admin, "lag")).containsExactly(total);

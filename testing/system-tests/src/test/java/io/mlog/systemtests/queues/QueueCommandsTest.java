@@ -167,7 +167,8 @@ final class QueueCommandsTest {
 
         mlog("queue replay some --contains d --yes").ok();
         assertThat(new Inspector(admin).lag("some.dlq-replay").findings()).isEmpty();
-        assertThat(new Inspector(admin).estimateLags(Optional.of("dlq.some"), false)).isEmpty();
+        assertThat(new Inspector(admin).estimateLags(Optional.of("dlq.some"), false).groups())
+                .isEmpty();
         admin.commitOffset("monitored", new TopicPartition("dlq.some", 0), 0);
         Await.eventually(() ->
                 broker.http("/metrics")

@@ -1,8 +1,10 @@
 package io.mlog.cli.group;
 
+import io.mlog.admin.GroupList;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Gaps;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
@@ -50,13 +52,15 @@ final class GroupLagCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Optional<String> group = Names.optional(spec, "group", argument, option);
-        List<GroupLag> lags;
+        GroupList<GroupLag> list;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            lags =
+            list =
                     group.isPresent()
-                            ? List.of(new Inspector(admin).lag(group.get()))
-                            : new Inspector(admin).lags();
+                            ? new GroupList<>(
+                                    List.of(new Inspector(admin).lag(group.get())), List.of())
+                            : new Inspector(admin).listLags(_ -> true);
         }
+        List<GroupLag> lags = list.groups();
         Table table = new Table("GROUP", "LAG (SECONDS)", "LAG (RECORDS)", "REASON");
         for (GroupLag lag : lags) {
             List<Finding> findings = lag.findings();
@@ -81,10 +85,10 @@ final class GroupLagCommand implements Callable<Integer> {
                         findings.isEmpty() ? "-" : findings.getFirst().sentence());
             }
         }
-        if (!output.isJson()) {
+        if (!output.isJson() && (!lags.isEmpty() || list.gaps().isEmpty())) {
             output.tell(lags.isEmpty() ? "no groups" : table.text().stripTrailing());
         }
-        return 0;
+        return Gaps.report(spec, list.gaps());
     }
 
     private static Object marked(long total, GroupLag lag) {

@@ -21,8 +21,8 @@ final class ShareText {
                     "IN FLIGHT",
                     "REDELIVERIES",
                     "DEAD-LETTER TOPIC",
-                    "DEAD LETTERS",
-                    "DISCARDED");
+                    "RECENT DEAD LETTERS",
+                    "RECENT DISCARDS");
 
     private static final String NONE = "-";
 
@@ -70,8 +70,8 @@ final class ShareText {
                         "BACKLOG",
                         "IN FLIGHT",
                         "REDELIVERIES",
-                        "DEAD LETTERS",
-                        "DISCARDED",
+                        "RECENT DEAD LETTERS",
+                        "RECENT DISCARDS",
                         "WAITING");
         StringBuilder notes = new StringBuilder();
         for (ShareProgress.Partition each : share.partitions()) {

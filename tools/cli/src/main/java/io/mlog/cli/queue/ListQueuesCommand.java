@@ -1,9 +1,11 @@
 package io.mlog.cli.queue;
 
+import io.mlog.admin.GroupList;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.PendingDeadLetters;
 import io.mlog.admin.why.ShareProgress;
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Gaps;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
@@ -14,6 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Lists the share groups with their topics and dead letters. */
 @Command(
@@ -23,15 +27,19 @@ import picocli.CommandLine.Mixin;
         footerHeading = "%nExamples:%n",
         footer = {"  mlog queue list", "  mlog queue list --output json"})
 final class ListQueuesCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
         List<Queue> queues;
+        List<String> gaps;
         Map<String, PendingDeadLetters> deadLetters;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            queues = Queue.all(admin);
+            GroupList<Queue> list = Queue.all(admin);
+            queues = list.groups();
+            gaps = list.gaps();
             deadLetters =
                     new Inspector(admin).deadLetters(queues.stream().map(Queue::lag).toList());
         }
@@ -80,9 +88,9 @@ final class ListQueuesCommand implements Callable<Integer> {
                         pending.map(PendingDeadLetters::text).orElse("-"));
             }
         }
-        if (!output.isJson()) {
+        if (!output.isJson() && (!queues.isEmpty() || gaps.isEmpty())) {
             output.tell(queues.isEmpty() ? "no queues" : table.text());
         }
-        return 0;
+        return Gaps.report(spec, gaps);
     }
 }

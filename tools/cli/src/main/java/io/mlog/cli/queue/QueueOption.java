@@ -50,7 +50,7 @@ final class QueueOption {
             return name;
         }
         List<String> readers =
-                Queue.all(admin).stream()
+                Queue.all(admin).groups().stream()
                         .filter(queue -> queue.topics().contains(name))
                         .map(Queue::group)
                         .toList();

@@ -293,13 +293,23 @@ final class ReplayCommand implements Callable<Integer> {
             return;
         }
         if (!plan.sample.isEmpty()) {
-            Table table = new Table("PARTITION", "OFFSET", "FAILED AT", "KEY", "VALUE");
+            Table table =
+                    new Table(
+                            "PARTITION",
+                            "OFFSET",
+                            "FAILED AT",
+                            "DELIVERIES",
+                            "REASON",
+                            "KEY",
+                            "VALUE");
             for (Replay.Entry letter : plan.sample) {
                 FetchedRecord record = letter.record();
                 table.row(
                         letter.partition(),
                         record.offset(),
                         Instant.ofEpochSecond(record.timestampMs() / 1000),
+                        letter.deliveries().isPresent() ? letter.deliveries().getAsLong() : "-",
+                        Printable.of(letter.reason().orElse("-")),
                         shortened(record.key()),
                         shortened(record.value()));
             }

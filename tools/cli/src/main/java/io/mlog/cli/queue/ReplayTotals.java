@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 /** The sum of the steps of a replay. One thread. */
 final class ReplayTotals {
+    private static final int MAX_SAMPLE = 20;
     private static final int MAX_PROBLEMS = 10;
 
     final Map<String, Long> topics = new TreeMap<>();
@@ -29,7 +30,7 @@ final class ReplayTotals {
             }
         }
         if (sample.isEmpty()) {
-            sample.addAll(step.sample());
+            step.sample().stream().limit(MAX_SAMPLE).forEach(sample::add);
         }
     }
 

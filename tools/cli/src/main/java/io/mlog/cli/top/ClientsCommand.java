@@ -82,7 +82,7 @@ public final class ClientsCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (output.isJson()) {
             list.clients().forEach(client -> out.println(JsonText.of(client)));
-        } else {
+        } else if (!list.clients().isEmpty() || list.gaps().isEmpty()) {
             out.print(
                     list.clients().isEmpty()
                             ? "no clients\n"

@@ -99,7 +99,7 @@ final class ClusterSampler implements AutoCloseable {
     /** The survey reports it if the groups cannot be listed. */
     private List<LagEstimate> estimates() {
         try {
-            return new Inspector(admin).estimateLags(Optional.empty(), true);
+            return new Inspector(admin).estimateLags(Optional.empty(), true).groups();
         } catch (MlogException unavailable) {
             return List.of();
         }

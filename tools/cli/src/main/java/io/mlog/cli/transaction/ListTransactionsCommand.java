@@ -1,8 +1,8 @@
 package io.mlog.cli.transaction;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Gaps;
 import io.mlog.cli.terminal.OutputOption;
-import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.client.TransactionList;
 import java.io.PrintWriter;
@@ -52,9 +52,6 @@ final class ListTransactionsCommand implements Callable<Integer> {
                             : "no open transactions; use --all to list all transactional ids");
         }
         out.flush();
-        PrintWriter err = spec.commandLine().getErr();
-        list.gaps().forEach(gap -> err.println(spec.qualifiedName() + ": " + Printable.of(gap)));
-        err.flush();
-        return list.gaps().isEmpty() ? 0 : 1;
+        return Gaps.report(spec, list.gaps());
     }
 }

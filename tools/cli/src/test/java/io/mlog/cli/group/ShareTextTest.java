@@ -53,10 +53,10 @@ class ShareTextTest {
         assertThat(ShareText.deliveries(SHARE))
                 .isEqualTo(
                         """
-                        TOPIC  PARTITION  START OFFSET  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD LETTERS  DISCARDED  WAITING
-                        jobs   0          17            40       3          6             7             8          21
-                        jobs   1          -             -        -          -             -             -          -
-                        jobs   2          9             -        -          -             -             -          -
+                        TOPIC  PARTITION  START OFFSET  BACKLOG  IN FLIGHT  REDELIVERIES  RECENT DEAD LETTERS  RECENT DISCARDS  WAITING
+                        jobs   0          17            40       3          6             7                    8                21
+                        jobs   1          -             -        -          -             -                    -                -
+                        jobs   2          9             -        -          -             -                    -                -
                         jobs-2: no leader
 
                         waiting: 1+ for a retry, 20+ for the delivery delay
@@ -90,9 +90,9 @@ class ShareTextTest {
                                 Map.of("workers", pending)))
                 .isEqualTo(
                         """
-                        GROUP    TYPE     STATE   PROTOCOL TYPE  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD-LETTER TOPIC  DEAD LETTERS  DISCARDED  PENDING DEAD LETTERS  LAG
-                        billing  classic  Empty   -              -        -          -             -                  -             -          -                     -
-                        workers  share    Stable  share          40+      3+         6+            dlq.\\u000a         7+            8+         <=5                   0+
+                        GROUP    TYPE     STATE   PROTOCOL TYPE  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD-LETTER TOPIC  RECENT DEAD LETTERS  RECENT DISCARDS  PENDING DEAD LETTERS  LAG
+                        billing  classic  Empty   -              -        -          -             -                  -                    -                -                     -
+                        workers  share    Stable  share          40+      3+         6+            dlq.\\u000a         7+                   8+               <=5                   0+
                         + marks a total that lacks some partitions: see mlog why group
                         """);
     }

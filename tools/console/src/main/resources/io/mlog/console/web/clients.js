@@ -3,7 +3,7 @@ import { html } from './ui.js';
 import { clientsUrl, go, here, parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { bytes, duration } from './format.js';
-import { Answered, Field, Title } from './parts.js';
+import { Answered, Field, Gaps, Title } from './parts.js';
 import { PagedTable, Table } from './table.js';
 
 const MAX_TOPICS = 5;
@@ -41,8 +41,6 @@ const TRAFFIC = [
   ['Topics', topics, 'wide', false],
 ];
 
-const Gaps = ({ of: gaps }) => gaps.map(gap => html`<p class="finding warning">${gap}</p>`);
-
 const Filter = ({ label, name }) => html`
   <${Field} label=${label} type="search" value=${parameters()[name] ?? ''}
     onInput=${event => go(here({ [name]: event.target.value, skip: '' }), { replace: true })} />`;
@@ -54,8 +52,7 @@ export function Clients() {
     <${Title} text="Clients" />
     <div class="fields" role="search"><${Filter} label="Topic" name="topic" /><${Filter} label="User" name="user" /></div>
     <${Answered} answer=${useAnswer('clients', parameters())}>${({ clients, gaps, nowMs }) => html`
-      <${Gaps} of=${gaps} />
-      <${PagedTable} label="Clients" of=${clients} columns=${columns(nowMs, TRAFFIC)} id=${id} empty=${none} />`}
+      <${PagedTable} label="Clients" of=${clients} gaps=${gaps} columns=${columns(nowMs, TRAFFIC)} id=${id} empty=${none} />`}
     <//>`;
 }
 
@@ -66,7 +63,7 @@ export function Producers({ topic }) {
       <${Gaps} of=${gaps} />
       ${clients.all
         ? html`<${Table} label="Producers" rows=${clients.rows} id=${id} columns=${columns(nowMs, [['In', client => rate(bytesIn(client)), 'number', bytesIn]])} />`
-        : html`<p>No client has produced to this topic during the last hour.</p>`}
+        : gaps.length === 0 && html`<p>No client has produced to this topic during the last hour.</p>`}
       <p><a href=${clientsUrl(topic)}>View all clients of this topic</a></p>`}
     <//>`;
 }

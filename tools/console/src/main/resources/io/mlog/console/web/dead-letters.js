@@ -13,13 +13,14 @@ const SHOWN_PROBLEMS = 10;
 const letters = count => plural(count, 'dead letter');
 const sum = topics => [...topics.values()].reduce((all, count) => all + count, 0);
 const rangeOf = ({ partition, offset }) => ({ partition, from: offset, to: offset + 1 });
+const linesOf = ranges => ranges.map(({ partition, from, to }) => `${partition} ${from} ${to}`).join('\n');
 const shown = data => data?.text ?? html`<i class="quiet">${data ? 'binary' : 'null'}</i>`;
 
 /** Calls `step` until the ranges are done or the dialog is closed, and adds up the results. */
 async function runSteps(ranges, signal, step, onProgress) {
   const totals = { topics: new Map(), problems: new Map(), withoutHeaders: 0, unverified: 0, sample: [] };
   for (let rest = ranges; rest.length && !signal.aborted;) {
-    const result = await step(rest.map(({ partition, from, to }) => `${partition} ${from} ${to}`).join('\n'));
+    const result = await step(linesOf(rest));
     for (const [topic, count] of Object.entries(result.topics)) totals.topics.set(topic, (totals.topics.get(topic) ?? 0) + count);
     for (const { reason, count } of result.problems) totals.problems.set(reason, (totals.problems.get(reason) ?? 0) + count);
     totals.withoutHeaders += result.withoutHeaders;
@@ -45,21 +46,43 @@ async function preview(group, only, signal) {
   return { ...totals, topic, ranges, effects };
 }
 
-function Selection({ plan, chosen, onChange }) {
-  const toggle = letter => onChange(plan.sample.filter(each => chosen.includes(each) !== (each === letter)));
+/** The pending dead letters that follow the `last` one that is shown. */
+async function nextSample(group, { topic, ranges }, last, signal) {
+  const [first, ...later] = ranges.slice(ranges.findIndex(range => range.partition === last.partition));
+  let step = { sample: [], rest: [{ ...first, from: last.offset + 1 }, ...later] };
+  while (!step.sample.length && step.rest.length) step = await ask('replay-preview', { group, topic }, { body: linesOf(step.rest), signal });
+  return step.sample;
+}
+
+function Selection({ group, plan, signal, chosen, onChange }) {
+  const [{ rows, loading, ended, problem }, setState] = useState({ rows: plan.sample });
+  function showMore() {
+    if (loading) return;
+    setState({ rows, loading: true });
+    nextSample(group, plan, rows.at(-1), signal)
+      .then(next => setState({ rows: [...rows, ...next], ended: !next.length }), failure => setState({ rows, problem: failure }));
+  }
+  const toggle = letter => onChange(rows.filter(each => chosen.includes(each) !== (each === letter)));
   const columns = [
     ['Select', letter => html`
       <input type="checkbox" aria-label="Select offset ${letter.offset} of partition ${letter.partition}"
         checked=${chosen.includes(letter)} onChange=${() => toggle(letter)} />`, '', false],
     ['Offset', letter => html`<a href=${recordUrl(plan.topic, letter)}>${letter.offset}</a>`, 'number', false],
     ['Failed at', letter => second(letter.timestampMs), 'wide', false],
+    ['Deliveries', letter => letter.deliveries ?? '–', 'number wide', false],
+    ['Reason', letter => letter.reason ?? '–', 'wide', false],
     ['Key', letter => shown(letter.key), 'clipped', false],
     ['Value', letter => shown(letter.value), 'clipped', false],
   ];
-  const more = sum(plan.topics) - plan.sample.length;
+  const more = sum(plan.topics) - rows.length;
   return html`
-    <div class="letters"><${Table} label="Pending dead letters" columns=${columns} rows=${plan.sample} /></div>
-    ${more > 0 && html`<p class="quiet">and ${plural(more, 'more dead letter')}</p>`}`;
+    <div class="letters"><${Table} label="Pending dead letters" columns=${columns} rows=${rows} /></div>
+    <${Problem} of=${problem} />
+    ${more > 0 && !ended && html`
+      <p class="buttons">
+        <span class="quiet">and ${plural(more, 'more dead letter')}</span>
+        <button type="button" aria-disabled=${loading} onClick=${showMore}>Show more</button>
+      </p>`}`;
 }
 
 function shell(group, chosen) {
@@ -92,7 +115,7 @@ function Replay({ group, only, onClose }) {
       ${!sent && plan?.effects.map(effect => html`<p class="finding note">${effect}</p>`)}
       ${problems.map(([reason, failed]) => html`<p class="finding warning">${letters(failed)} cannot be replayed: ${reason}</p>`)}
       ${plan && !count && !problems.length && html`<p>${only ? 'This dead letter was already replayed or skipped.' : 'No dead letters are pending.'}</p>`}
-      ${!sent && !only && count > 0 && html`<${Selection} plan=${plan} chosen=${chosen} onChange=${setChosen} />`}
+      ${!sent && !only && count > 0 && html`<${Selection} group=${group} plan=${plan} signal=${closed.signal} chosen=${chosen} onChange=${setChosen} />`}
     <//>`;
 }
 

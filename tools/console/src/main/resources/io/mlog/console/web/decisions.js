@@ -5,7 +5,7 @@ import { useAnswer } from './api.js';
 import { aclText, AddAcl, OPERATIONS, RemoveAcl, RESOURCE_TYPES, principalFlag, resourceFlag, resourceText, userOf } from './acls.js';
 import { Action, useForm } from './dialog.js';
 import { number, second } from './format.js';
-import { Answered, Choice, Field, Shell } from './parts.js';
+import { Answered, Choice, Field, Reported, Shell } from './parts.js';
 import { mlog } from './shell.js';
 import { Table } from './table.js';
 
@@ -75,7 +75,9 @@ const COLUMNS = [
 const idOf = ({ node, denial: { principal, host, operation, resourceType, name } }) => JSON.stringify([node, principal, host, operation, resourceType, name]);
 
 export const Denials = () => html`
-  <${Answered} answer=${useAnswer('denials')}>${denials => (denials.length ? html`
-    <p class="quiet">The most recent denials since each broker started. Select a permission to see the ACL that would allow it. Enter the user's groups there, because the list does not keep them.</p>
-    <${Table} label="Denials" columns=${COLUMNS} rows=${denials} id=${idOf} />` : html`<p>No operation has been denied since the brokers started.</p>`)}
+  <${Answered} answer=${useAnswer('denials')}>${report => html`
+    <${Reported} of=${report} what="denials" empty=${html`<p>No operation has been denied since the brokers started.</p>`}>${denials => html`
+      <p class="quiet">The most recent denials since each broker started. Select a permission to see the ACL that would allow it. Enter the user's groups there, because the list does not keep them.</p>
+      <${Table} label="Denials" columns=${COLUMNS} rows=${denials} id=${idOf} />`}
+    <//>`}
   <//>`;

@@ -1,6 +1,6 @@
 // The data that the cluster keeps after a deletion, and the dialogs that restore or discard it.
 import { html, useState } from './ui.js';
-import { go, parameters, topicUrl } from './address.js';
+import { go, parameters, topicUrl, url } from './address.js';
 import { command, useAnswer } from './api.js';
 import { Action, Dialog, useForm } from './dialog.js';
 import { bytes, inUnits, plural, second } from './format.js';
@@ -22,29 +22,38 @@ function Restore({ entry: { topic, topicId, cause }, onClose }) {
   const [form, , set] = useForm({});
   // The plan is not renewed while the user types, because each plan queries every broker.
   const [tried, setTried] = useState({ attempt: 0 });
-  const { data: plan, problem } = useAnswer('undelete-plan', { topic, topicId, ...tried }, { once: true });
-  const as = form.as ?? plan?.newName ?? topic;
+  const { reclaim } = form;
+  const question = { topic, topicId, ...tried, reclaim };
+  const { data, source, problem } = useAnswer('undelete-plan', question, { once: true });
+  const plan = source === url('/api/undelete-plan', question) ? data : undefined;
+  const as = reclaim ? topic : form.as ?? plan?.newName ?? topic;
+  const isTaken = cause === 'deletion' && tried.attempt === 0 && plan && plan.newName !== topic;
   const warnings = plan?.warnings ?? [];
   async function run() {
     try {
-      go(topicUrl((await command('undelete', { topic, topicId, as }, warnings.join('\n'))).newName));
+      go(topicUrl((await command('undelete', { topic, topicId, as, reclaim }, warnings.join('\n'))).newName));
     } catch (rejected) {
       // The broker also rejects a request if there is a warning that the dialog has not shown.
-      set('as', as);
+      if (!reclaim) set('as', as);
       setTried({ as, attempt: tried.attempt + 1 });
       throw rejected;
     }
   }
   return html`
     <${Dialog} title="Restore ${topic}" verb=${warnings.length ? 'Restore anyway' : 'Restore topic'} disabled=${!plan && !problem}
-      run=${run} onClose=${onClose} shell=${mlog('topic undelete', { id: topicId, as }, topic)}>
+      run=${run} onClose=${onClose} shell=${mlog('topic undelete', { id: topicId, ...(reclaim ? { 'reclaim-name': true } : { as }) }, topic)}>
       <p>${CAUSES[cause]?.[1]}</p>
       ${!plan && !problem && html`<p class="quiet loading">Checking which records the brokers have…</p>`}
       ${tried.attempt === 0 && html`<${Problem} of=${problem} />`}
       ${warnings.map(warning => html`<p class="finding warning">${warning}</p>`)}
       ${plan?.notes?.map(note => html`<p>${note}</p>`)}
-      ${cause === 'deletion' && tried.attempt === 0 && plan && plan.newName !== topic && html`<p>The name ${topic} is not available. Choose another name.</p>`}
-      <${Field} label="Name of the restored topic" required value=${as} onInput=${event => set('as', event.target.value)} />
+      ${isTaken && html`<p>The name ${topic} is not available. Choose another name, or take it back.</p>`}
+      ${cause === 'deletion' && (isTaken || tried.attempt > 0 || 'reclaim' in form) && html`
+        <label class="check">
+          <input type="checkbox" checked=${Boolean(reclaim)} onChange=${event => set('reclaim', event.target.checked ? 1 : '')} />
+          Take the name back, and rename the topic that has it
+        </label>`}
+      <${Field} label="Name of the restored topic" required disabled=${Boolean(reclaim)} value=${as} onInput=${event => set('as', event.target.value)} />
     <//>`;
 }
 
@@ -95,9 +104,8 @@ export function DeletedTopics() {
     <${NameFilter} />
     <${Answered} answer=${useAnswer('deleted-topics', parameters(), { everyMs: 5000 })}>${({ windowMs, entries, discards, unreachable }) => html`
       <p class="quiet">${period(windowMs)}</p>
-      ${unreachable.length > 0 && html`
-        <p class="finding warning">${unreachable.join(', ')} did not respond, so sizes can be too low, and data that was set aside can be missing.</p>`}
-      <${PagedTable} label="Deleted topics" of=${entries} columns=${columns(entries.rows)} id=${entry => entry.topicId} empty=${none} />
+      <${PagedTable} label="Deleted topics" of=${entries} columns=${columns(entries.rows)} id=${entry => entry.topicId} empty=${none}
+        gaps=${unreachable.length ? [`${unreachable.join(', ')} did not respond, so sizes can be too low, and data that was set aside can be missing.`] : []} />
       <${Section} label="Unfinished discards" columns=${DISCARD_COLUMNS} rows=${discards.rows} id=${discard => discard.topicId} />
       ${discards.all > discards.rows.length && html`<p class="quiet">${plural(discards.all - discards.rows.length, 'more discard is', 'more discards are')} unfinished.</p>`}`}
     <//>`;

@@ -37,8 +37,8 @@ export function Groups() {
   return html`
     <${Title} text="Consumer groups" />
     <${NameFilter} />
-    <${Answered} answer=${useAnswer('groups', parameters())}>${({ all, rows, skip }) => html`
-      <${PagedTable} label="Consumer groups" columns=${columns(rows)} id=${group => group.name} empty=${none}
+    <${Answered} answer=${useAnswer('groups', parameters())}>${({ groups: { all, rows, skip }, gaps }) => html`
+      <${PagedTable} label="Consumer groups" columns=${columns(rows)} id=${group => group.name} empty=${none} gaps=${gaps}
         of=${{ all, skip, rows: rows.map(({ summary, ...more }) => ({ ...summary, ...more })) }} />`}
     <//>`;
 }

@@ -25,6 +25,14 @@ export function ClusterName({ of: cluster }) {
 
 export const Problem = ({ of }) => of && html`<p class="finding problem" role="alert">${of.message}</p>`;
 
+/** The reasons why a list may be incomplete. Such a list must not say that there is nothing. */
+export const Gaps = ({ of: gaps }) => gaps.map(gap => html`<p class="finding warning">${gap}</p>`);
+
+/** The `rows` that each broker reports of itself, by the function inside. `what` names them. */
+export const Reported = ({ of: { rows, silent }, what, empty, children: show }) => html`
+  <${Gaps} of=${silent.length ? [`${silent.join(', ')} did not respond, so some ${what} are unknown.`] : []} />
+  ${rows.length ? show(rows) : silent.length === 0 && empty}`;
+
 /** Shows an answer of `useAnswer` by the function inside. */
 export const Answered = ({ answer: { data, source, problem }, children: show }) => html`
   <${Problem} of=${problem && data ? { message: `${problem.message}. The data below may be out of date.` } : problem} />

@@ -29,7 +29,7 @@ function searchOf({ at, ...query }) {
 /** The histogram costs 60 lookups in each partition. */
 const MAX_CHARTED_PARTITIONS = 32;
 
-export function Records({ topic, summary }) {
+export function Records({ topic, summary, held }) {
   const [charted, setCharted] = useState(summary.partitions <= MAX_CHARTED_PARTITIONS);
   const pick = before => go(here({ before, since: '', at: '', offset: '', oldest: '', follow: '' }));
   const query = searchOf({ ...parameters(), topic });
@@ -42,7 +42,7 @@ export function Records({ topic, summary }) {
     <${Problem} of=${search.problem} />
     ${search.missed.length > 0 && html`<p class="finding warning">Not searched: ${search.missed.join('; ')}.</p>`}
     <div class="buttons progress">
-      <span role="status" aria-live=${query.follow ? 'off' : 'polite'}>${progress(query, search)}</span>
+      <span role="status" aria-live=${query.follow ? 'off' : 'polite'}>${progress(query, search, held)}</span>
       ${search.busy && !query.follow && html`<button onClick=${search.stop}>Stop</button>`}
       ${!search.busy && search.records.length > 0 && html`<${Download} query=${query} />`}
     </div>
@@ -60,16 +60,19 @@ export function Records({ topic, summary }) {
       <p><button aria-disabled=${search.busy} onClick=${search.more}>Search ${query.oldest ? 'newer' : 'older'} records</button></p>`}`;
 }
 
-function progress(query, { records, passed, left, skipped, atMs, late, missed, busy, cursor }) {
+/** A search ends at an open transaction, by which the topic is `held`. */
+function progress(query, { records, passed, left, skipped, atMs, late, missed, busy, cursor }, held) {
   if (!cursor) return busy ? 'Searching…' : 'The search did not run.';
   if (query.follow) {
     const rest = skipped ? ` (${number(skipped)} skipped to keep up)` : '';
     return `Following: ${plural(passed + skipped, 'new record')}${rest}`;
   }
   const filtered = FILTERS.some(name => query[name]);
+  if (held && passed + left === 0 && !missed.length) return 'No records before the open transaction.';
   if (passed + left === 0 && !missed.length) return filtered ? 'No records in this range.' : 'No records yet.';
   // Offsets are not shown as a second count: they include markers, aborted records and those that compaction has removed.
   const found = filtered ? plural(records.length, 'match', 'matches') : plural(records.length, 'record');
+  if (held && left === 0 && !missed.length) return `${found} before the open transaction`;
   if (left === 0) return missed.length ? `Search incomplete: ${found}` : `${filtered ? 'Search complete' : 'Whole topic'}: ${found}`;
   const reach = late ? '; the remaining records were written after this time range' : atMs !== null && `, ${query.oldest ? 'up' : 'back'} to ${second(atMs)}`;
   return `${found} so far${reach || ''}${filtered ? ` (${Math.floor((100 * passed) / (passed + left))} % searched)` : ''}`;

@@ -6,7 +6,7 @@ import { Acls } from './acls.js';
 import { CheckAccess, Denials } from './decisions.js';
 import { Action, Dialog, useForm } from './dialog.js';
 import { plural, second } from './format.js';
-import { Answered, Field, NameFilter, Tabs, Title } from './parts.js';
+import { Answered, Field, NameFilter, Reported, Tabs, Title } from './parts.js';
 import { Quotas } from './quotas.js';
 import { Roles } from './roles.js';
 import { mlog } from './shell.js';
@@ -76,9 +76,11 @@ const CERTIFICATE_COLUMNS = [
 ];
 
 const Certificates = () => html`
-  <${Answered} answer=${useAnswer('certificates', {}, { everyMs: 10_000 })}>${all => (all.length ? html`
-    <${Table} label="Certificates" columns=${CERTIFICATE_COLUMNS} rows=${all} />
-    <p class="quiet">To renew a certificate, replace its file. The broker loads it without a restart.</p>` : html`<p>The brokers do not use TLS.</p>`)}
+  <${Answered} answer=${useAnswer('certificates', {}, { everyMs: 10_000 })}>${report => html`
+    <${Reported} of=${report} what="certificates" empty=${html`<p>The brokers do not use TLS.</p>`}>${all => html`
+      <${Table} label="Certificates" columns=${CERTIFICATE_COLUMNS} rows=${all} />
+      <p class="quiet">To renew a certificate, replace its file. The broker loads it without a restart.</p>`}
+    <//>`}
   <//>`;
 
 const TABS = { '': 'Users', roles: 'Roles', acls: 'ACLs', quotas: 'Quotas', check: 'Check access', denials: 'Denials', certificates: 'Certificates' };

@@ -9,20 +9,20 @@ import { Paging, Section } from './table.js';
 
 const ENABLE = 'errors.deadletterqueue.group.enable=true';
 
-const total = name => ({ known, share }) => (known && share ? number(share[name]) : '–');
+const total = name => ({ known, share }) => (known && share ? number(share[name]) + (share.complete ? '' : '+') : '–');
 
 /** For a list in which other groups have no `share`. */
 export const SHARE_COLUMNS = [
   ['In flight', total('inFlight'), 'number wide', 'share.inFlight'],
   ['Redeliveries', total('redeliveries'), 'number wide', 'share.redeliveries'],
-  ['Dead letters', total('deadLettered'), 'number wide', 'share.deadLettered'],
-  ['Discarded', total('discarded'), 'number wide', 'share.discarded'],
+  ['Recent dead letters', total('deadLettered'), 'number wide wrapped', 'share.deadLettered'],
+  ['Recent discards', total('discarded'), 'number wide wrapped', 'share.discarded'],
 ];
 
 const pendingText = ({ count, accuracy }) => ({ EXACT: number(count), AT_MOST: `up to ${number(count)}` })[accuracy] ?? 'unknown';
 
 export const PENDING_COLUMN = [
-  'Pending dead letters', ({ pending }) => (pending ? html`<span class=${pending.count ? 'late' : ''}>${pendingText(pending)}</span>` : '–'), 'number', false,
+  'Pending dead letters', ({ pending }) => (pending ? html`<span class=${pending.count ? 'late' : ''}>${pendingText(pending)}</span>` : '–'), 'number wrapped', false,
 ];
 
 export function shareVerdict({ known, records, waitingMs, share }) {
@@ -47,8 +47,8 @@ const PARTITION_COLUMNS = [
   ['In flight', count('inFlight'), 'number', 'inFlight'],
   ['Waiting', ({ progress: { deliveries } }) => (deliveries ? number(deliveries.inBackoff + deliveries.delayed) : '–'), 'number', 'waiting'],
   ['Redeliveries', count('redeliveries'), 'number wide', 'redeliveries'],
-  ['Dead letters', count('deadLettered'), 'number wide', 'deadLettered'],
-  ['Discarded', count('discarded'), 'number wide', 'discarded'],
+  ['Recent dead letters', count('deadLettered'), 'number wide wrapped', 'deadLettered'],
+  ['Recent discards', count('discarded'), 'number wide wrapped', 'discarded'],
 ];
 
 function holder({ record: { memberId, retryInMs }, member }) {
@@ -78,6 +78,9 @@ function fate(state, topic, waits) {
 /** What happens to a failed record, and the commands that make it reach a dead-letter topic. */
 function DeadLetters({ group, pending, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded, waits } }) {
   const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
+  // The leaders count in memory, so a count of 0 says nothing about earlier failures.
+  const activity = [[awaitingDeadLetter, 'waiting to be written'], [deadLettered, 'recently written'], [discarded, 'recently discarded']]
+    .filter(([records]) => records > 0).map(([records, what]) => `${number(records)} ${what}`).join(' · ');
   // For a topic that cannot be used, the finding has the command.
   const remedy = state === 'NONE' && !waits && [
     mlog('topic create', { topic, config: [ENABLE, 'retention.ms=-1', 'retention.bytes=-1'] }),
@@ -87,7 +90,7 @@ function DeadLetters({ group, pending, totals: { deadLetters: state, deadLetterT
     <h2>Dead letters</h2>
     <p>Records that are rejected or reach the delivery limit ${fate(state, name, waits)}.</p>
     ${pending && html`<p>Pending dead letters: ${pendingText(pending)}</p>`}
-    <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
+    ${activity && html`<p class="quiet">${activity}</p>`}
     ${name && state !== 'MISSING' && html`<div class="buttons"><${ReplayAction} group=${group} topic=${name} /></div>`}
     ${remedy && html`<p>To keep them, run:</p><${Shell}>${remedy}<//>`}`;
 }

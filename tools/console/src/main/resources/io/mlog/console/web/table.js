@@ -2,6 +2,7 @@
 import { DataSource, html, useContext, useRef, useState } from './ui.js';
 import { go, here, parameters } from './address.js';
 import { number } from './format.js';
+import { Gaps } from './parts.js';
 
 const PAGE_ROWS = 100;
 const COLLATOR = new Intl.Collator('en', { numeric: true });
@@ -58,7 +59,7 @@ function Heading({ column: [heading, , kind = ''], name, sort, onSort }) {
 
 /**
  * Columns are `[heading, cell of a row, classes, sort key]`. Of the classes, "number" aligns, "wide" is left out on a phone,
- * and "actions" holds buttons. The sort key is false for a column that does not sort; a `paged` table needs the broker's key.
+ * "wrapped" lets the heading wrap, and "actions" holds buttons. The sort key is false for a column that does not sort; a `paged` table needs the broker's key.
  */
 export function Table({ label, columns, rows, id, paged }) {
   const [sort, setSort] = useSort(paged);
@@ -89,7 +90,9 @@ export function Paging({ of: { all, rows, skip } }) {
     </p>`;
 }
 
-/** One page of a list that the broker sorts, or `empty` if the list has no rows. */
-export const PagedTable = ({ of: list, empty, ...table }) => (list.all === 0 ? empty : html`
-  <${Table} paged rows=${list.rows} ...${table} />
-  <${Paging} of=${list} />`);
+/** One page of a list that the broker sorts, or `empty` if the list has neither rows nor `gaps`. */
+export const PagedTable = ({ of: list, gaps = [], empty, ...table }) => html`
+  <${Gaps} of=${gaps} />
+  ${list.all === 0 ? gaps.length === 0 && empty : html`
+    <${Table} paged rows=${list.rows} ...${table} />
+    <${Paging} of=${list} />`}`;

@@ -9,7 +9,7 @@ import { TopicConfigs } from './configs.js';
 import { Findings } from './findings.js';
 import { groupColumns } from './groups.js';
 import { History } from './history.js';
-import { Answered, Tabs, Title, Track } from './parts.js';
+import { Answered, Gaps, Tabs, Title, Track } from './parts.js';
 import { Reassign, Reassignments } from './reassignments.js';
 import { RecordPage } from './record.js';
 import { Records } from './records.js';
@@ -22,7 +22,7 @@ const VIEWS = new Map([['charts', Charts], ['partitions', Partitions], ['produce
 
 // The number of records is left to the list, because a difference of offsets also counts markers and removed records.
 const totals = summary => [
-  summary.remoteBytes ? `${bytes(summary.bytes)} local` : bytes(summary.bytes),
+  `${summary.partial ? 'at least ' : ''}${bytes(summary.bytes)}${summary.remoteBytes ? ' local' : ''}`,
   summary.remoteBytes && `${bytes(summary.remoteBytes)} in the remote store`,
   summary.uploadLagMs >= 1000 && `upload lag ${duration(summary.uploadLagMs)}`,
   plural(summary.partitions, 'partition'),
@@ -43,7 +43,8 @@ export function Topic({ topic, tab }) {
       ${link && html`<p>${link.sentence} ${link.name && html`<a href=${linkUrl(link.name)}>View link</a>`}</p>`}
       <${Findings} of=${findings} />
       <${Tabs} label="Topic views" tabs=${TABS} current=${tab} addressOf=${path => topicUrl(topic) + (path && `/${path}`)} />
-      <${VIEWS.get(tab) ?? Records} topic=${topic} summary=${summary} internal=${internal} readOnly=${link?.writable === false} />`}
+      <${VIEWS.get(tab) ?? Records} topic=${topic} summary=${summary} internal=${internal} readOnly=${link?.writable === false}
+        held=${findings.some(({ cause }) => cause === 'OPEN_TRANSACTION')} />`}
     <//>`;
 }
 
@@ -81,11 +82,12 @@ const partitionColumns = (topic, groups, writable, tiered) => [
 function Partitions({ topic, summary, internal, readOnly }) {
   return html`
     <${Reassignments} topic=${topic} />
-    <${Answered} answer=${useAnswer('partitions', { ...parameters(), topic })}>${({ partitions, readers }) => html`
+    <${Answered} answer=${useAnswer('partitions', { ...parameters(), topic })}>${({ partitions, readers, gaps }) => html`
       <h2>Consumer groups</h2>
+      <${Gaps} of=${gaps} />
       ${readers.all
         ? html`<${Table} label="Consumer groups" columns=${groupColumns(readers.rows)} rows=${readers.rows} id=${row => row.name} />`
-        : html`<p>No consumer group has committed an offset for this topic.</p>`}
+        : gaps.length === 0 && html`<p>No consumer group has committed an offset for this topic.</p>`}
       ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
       <div class="apart history"><h2>Partitions</h2><${Action} label="Reassign replicas…" needs="ALTER_CLUSTER" dialog=${Reassign} summary=${summary} /></div>
       <${PagedTable} label="Partitions" of=${partitions} id=${row => row.partition}

@@ -9,11 +9,14 @@ import { mlog } from './shell.js';
 import { PagedTable } from './table.js';
 import { CreateTopic } from './topic-dialogs.js';
 
+/** A total without the partitions that are offline. */
+const atLeast = (topic, total) => (topic.partial ? `${total}+` : total);
+
 export const TOPIC_COLUMNS = [
   ['Topic', topic => html`<a href=${topicUrl(topic.name)}>${topic.name}</a>`, 'name', 'name'],
-  ['Records', topic => number(topic.records), 'number', 'records'],
+  ['Records', topic => atLeast(topic, number(topic.records)), 'number', 'records'],
   ['Records/s', topic => (topic.perSecond === null ? '–' : number(topic.perSecond)), 'number wide', 'perSecond'],
-  ['Size', topic => bytes(topic.bytes), 'number', 'bytes'],
+  ['Size', topic => atLeast(topic, bytes(topic.bytes)), 'number', 'bytes'],
 ];
 
 const REMOTE_SIZE = ['Remote size', topic => (topic.remoteBytes ? bytes(topic.remoteBytes) : '–'), 'number wide', 'remoteBytes'];

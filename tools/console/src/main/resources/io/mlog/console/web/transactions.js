@@ -46,8 +46,7 @@ export function Transactions() {
     <p class="quiet">An open transaction blocks the read_committed consumers of its partitions.</p>
     ${topic && html`<p>Showing the transactions in <a href=${topicUrl(topic)}>${topic}</a>. <a href=${transactionsUrl()}>View all transactions</a></p>`}
     <${Answered} answer=${useAnswer('transactions', parameters())}>${({ transactions, gaps }) => html`
-      ${gaps.length > 0 && html`<p class="finding note">The list may be incomplete: ${gaps.join('; ')}.</p>`}
       <${PagedTable} label="Transactions" of=${transactions} columns=${COLUMNS} id=${row => `${titleOf(row)} ${row.producerId}`}
-        empty=${html`<p>No open transactions.</p>`} />`}
+        gaps=${gaps.length ? [`The list may be incomplete: ${gaps.join('; ')}.`] : []} empty=${html`<p>No open transactions.</p>`} />`}
     <//>`;
 }
