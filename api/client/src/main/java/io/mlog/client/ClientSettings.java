@@ -1,9 +1,7 @@
 package io.mlog.client;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.mlog.model.ScramMechanism;
-import io.mlog.protocol.UnicodeText;
 import io.mlog.protocol.text.TrailingComment;
 import io.mlog.protocol.tls.WrongPasswordException;
 import java.nio.file.Path;
@@ -73,13 +71,9 @@ public final class ClientSettings {
      * <p>The file can instead have the properties of Kafka's Java client or librdkafka.
      */
     public static ClientSettings read(Path file) {
-        byte[] bytes = SmallFile.bytes(file);
-        String text = UnicodeText.decodeLeniently(bytes);
+        String text = SmallFile.text(file);
         if (text.lines().anyMatch(KafkaClientFile::isProperty)) {
-            // ISO 8859-1 is the traditional encoding of Java's properties.
-            boolean latin = text.contains("\uFFFD") && bytes[0] != (byte) 0xEF;
-            return KafkaClientFile.read(
-                    file, (latin ? new String(bytes, ISO_8859_1) : text).lines().toList());
+            return KafkaClientFile.read(file, text.lines().toList());
         }
         Map<String, SettingValue> found = new HashMap<>();
         Path folder = file.resolveSibling("");

@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.protocol.UnicodeText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -81,6 +82,9 @@ final class KafkaProperties {
                 && found.isPresent()
                 && found.get().text().matches("(?s).*\\$\\{[\\w.-]+:.*")) {
             throw found.get().refused("config.providers is not supported: write the value itself");
+        }
+        if (found.isPresent() && found.get().text().indexOf(UnicodeText.INVALID) >= 0) {
+            throw found.get().refused("the value is not in UTF-8: save the file as UTF-8");
         }
         return found;
     }

@@ -86,12 +86,18 @@ final class KafkaClientFileTest {
     }
 
     @Test
-    void aFileMayBeInLatin1OrHaveAByteOrderMark() throws IOException {
-        String text = (PLAIN + "sasl.username=ann~sasl.password=ä").replace("~", "\r\n");
-        for (byte[] bytes : List.of(text.getBytes(ISO_8859_1), ("\uFEFF" + text).getBytes(UTF_8))) {
-            assertThat(sent(ClientSettings.read(Files.write(dir.resolve("f"), bytes))))
-                    .isEqualTo("\0ann\0ä");
-        }
+    void valuesAreUtf8AndCommentsMayBeInAnyEncoding() throws IOException {
+        String text =
+                ("# für alle~" + PLAIN + "sasl.username=ann~sasl.password=ä").replace("~", "\r\n");
+        Path marked = Files.writeString(dir.resolve("f"), "\uFEFF" + text);
+        assertThat(sent(ClientSettings.read(marked))).isEqualTo("\0ann\0ä");
+
+        Path commented = Files.writeString(dir.resolve("f"), text.replace("ä", "a"), ISO_8859_1);
+        assertThat(sent(ClientSettings.read(commented))).isEqualTo("\0ann\0a");
+
+        Path latin = Files.writeString(dir.resolve("f"), text, ISO_8859_1);
+        assertThatThrownBy(() -> ClientSettings.read(latin))
+                .hasMessageContaining("the value is not in UTF-8: save the file as UTF-8");
     }
 
     @Test
