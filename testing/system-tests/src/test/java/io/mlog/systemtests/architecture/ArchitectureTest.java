@@ -379,6 +379,7 @@ final class ArchitectureTest {
                         "io.mlog.links..",
                         "io.mlog.groups..",
                         "io.mlog.shares..",
+                        "io.mlog.cli.train..",
                         "io.mlog.cli.bench.."),
                 onlyIn("org.HdrHistogram..", "io.mlog.cli.bench.."),
                 onlyIn("org.apache.kafka.coordinator..", "io.mlog.groups..", "io.mlog.shares.."),
@@ -406,6 +407,7 @@ final class ArchitectureTest {
                         "io.mlog.services.text..",
                         "io.mlog.console.registry..",
                         "io.mlog.rest.."),
+                onlyIn("org.apache.commons.io..", "io.mlog.protocol"),
                 onlyIn("com.github.difflib..", "io.mlog.console.registry.."),
                 onlyIn(
                         "com.fasterxml.jackson.databind..",

@@ -3,6 +3,7 @@ package io.mlog.cli.train;
 import io.mlog.cli.server.ServerCommand;
 import io.mlog.cli.terminal.Contexts;
 import io.mlog.model.HostPort;
+import io.mlog.protocol.UnicodeText;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import java.io.IOException;
@@ -106,8 +107,8 @@ public final class TrainCommand implements Callable<Integer> {
                             "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                                     .formatted(path, broker)
                                     .getBytes(StandardCharsets.US_ASCII));
-            String answer =
-                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            // This also loads the classes with which a broker reads its configuration file.
+            String answer = UnicodeText.decodeLeniently(socket.getInputStream().readAllBytes());
             if (!answer.startsWith("HTTP/1.1 200")) {
                 throw new IOException("GET " + path + " returned: " + answer);
             }
@@ -115,7 +116,7 @@ public final class TrainCommand implements Callable<Integer> {
     }
 
     private static void kafka(HostPort broker) throws IOException {
-        try (KafkaTrainingClient talk = KafkaTrainingClient.with(broker)) {
+        try (KafkaTrainingClient talk = new KafkaTrainingClient(broker)) {
             talk.apiVersions();
             talk.metadata(TOPIC + "-kafka");
             talk.initProducerId();
