@@ -83,10 +83,10 @@
     <scalecube.version>2.7.10</scalecube.version>
     <!-- Internal classes of these jars are our codec and our group coordinator: pinned exactly, touched only by the kafka and groups modules. -->
     <kafka.version>4.4.0</kafka.version>
-    <!-- What Kafka's group coordinator loads, in the versions that it asks for. -->
+    <!-- What Kafka's group coordinator loads. It needs Metrics 2; later releases have other packages. -->
     <yammer.version>2.2.0</yammer.version>
-    <hash4j.version>0.22.0</hash4j.version>
-    <pcollections.version>4.0.2</pcollections.version>
+    <hash4j.version>0.32.0</hash4j.version>
+    <pcollections.version>6.0.0</pcollections.version>
 
     <re2j.version>1.9</re2j.version>
     <avro.version>1.12.2</avro.version>
@@ -100,13 +100,13 @@
     <!-- Only for the OAuth login of Kafka's tools in the image. -->
     <jose4j.version>0.9.7</jose4j.version>
     <aws.version>2.61.10</aws.version>
-    <!-- What Kafka's tools in the image load, in the versions that Kafka asks for. -->
-    <commons.validator.version>1.10.1</commons.validator.version>
+    <!-- What Kafka's tools in the image load. -->
+    <commons.validator.version>1.11.0</commons.validator.version>
     <jopt.version>5.0.4</jopt.version>
-    <argparse4j.version>0.7.0</argparse4j.version>
+    <argparse4j.version>0.9.0</argparse4j.version>
     <!-- The version of Kafka's tools, Streams and Connect that the tests and benchmarks use. -->
-    <kafka.tools.version>4.3.2</kafka.tools.version>
-    <!-- What Kafka's coordinator of transactions asks for, in the tests of the oracle module. -->
+    <kafka.tools.version>4.4.0</kafka.tools.version>
+    <!-- For the tests of the oracle module. Kafka is compiled against Scala 2.13 and scala-logging 3. -->
     <scala.version>2.13.18</scala.version>
     <scala.logging.version>3.9.6</scala.logging.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -264,6 +264,22 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <!-- Newer releases than Wire and json-schema-validator depend on. -->
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>2.5.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.okio</groupId>
+        <artifactId>okio-jvm</artifactId>
+        <version>3.19.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ethlo.time</groupId>
+        <artifactId>itu</artifactId>
+        <version>1.17.0</version>
       </dependency>
       <!-- The compression codecs, in newer versions than kafka-clients asks for. -->
       <dependency>

@@ -12,6 +12,7 @@
   <name>mlog system-tests, Kafka's programs</name>
   <description>Kafka's command line tools, Streams and Connect on a class path of their own</description>
   <properties>
+    <!-- The latest release for which the Avro format is available. -->
     <flink.version>2.3.0</flink.version>
   </properties>
   <dependencyManagement>

@@ -1,6 +1,5 @@
 package io.mlog.client;
 
-
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.text.TrailingComment;
 import io.mlog.protocol.tls.WrongPasswordException;

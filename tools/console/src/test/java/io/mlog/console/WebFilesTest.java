@@ -13,8 +13,8 @@ class WebFilesTest {
     /** Of the files in {@code dist} in the packages of the versions that NOTICE names. */
     @ParameterizedTest
     @CsvSource({
-        "preact, 948b322c19f2fe6f0e9a8ba7f893fe5336666f2c731809f108dcefe4f8b84911",
-        "hooks, b1db41409d81e5217de2ad204c9cbedb9f2c9d25e98938b08cfa43c75966a354",
+        "preact, b22e046561288e38b13931d72b6bc01b09618a5b991891841b901c58166716ba",
+        "hooks, 13e8fd9527cbcfd50925c67de26d90dc06a33d755ed92e75481c30401f67345b",
         "uplot, 19c8d4c6ad88929a79f4ae49d6f7161566dfd0ba3d15cc495e974f787eb78f1f",
         "htm, ab33dd3f38059b9be4d5f5350128eefb2356639c4e0bbe9d9e8b3ba75847e9e4"
     })
