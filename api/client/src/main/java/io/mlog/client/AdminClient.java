@@ -3,10 +3,7 @@ package io.mlog.client;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.model.Acks;
 import io.mlog.model.Acl;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
-import io.mlog.model.MlogException;
-import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.RoleMember;
@@ -318,18 +315,9 @@ public final class AdminClient implements AutoCloseable {
         return read(request);
     }
 
-    /**
-     * Returns the age of the backup. The age is empty if the broker's version does not report it.
-     */
+    /** Returns the age of the backup. */
     public DescribeBackup.Response describeBackup() {
-        try {
-            return read(new DescribeBackup.Request());
-        } catch (MlogException failure) {
-            if (failure.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw failure;
-            }
-            return new DescribeBackup.Response(OptionalLong.empty(), 0);
-        }
+        return read(new DescribeBackup.Request());
     }
 
     /** Lists the consumer groups of the brokers that respond, sorted by name. */
@@ -446,7 +434,7 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * Estimates which records these changes would delete, and whether that can be undone. It
-     * changes nothing. Brokers of version 0.3.0 compute no preview.
+     * changes nothing.
      *
      * @throws io.mlog.model.MlogException POLICY_VIOLATION if {@code deletion.protection} would
      *     reject a change
@@ -502,35 +490,10 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * As {@link #checkAccess}, for a user with groups, for a group or a role, or for this client
-     * itself. A broker of a release without groups can check only a user.
+     * itself.
      */
     public ExplainAccess.Response explainAccess(ExplainAccess.Request request) {
-        try {
-            return read(request);
-        } catch (MlogException e) {
-            String user = request.principal().orElse("");
-            if (e.code() != ErrorCode.UNKNOWN_TYPE
-                    || !Principals.isWellFormed(user)
-                    || !request.groups().isEmpty()) {
-                throw e;
-            }
-            CheckAccess.Response plain =
-                    checkAccess(
-                            new CheckAccess.Request(
-                                    user,
-                                    request.host(),
-                                    request.operation(),
-                                    request.resourceType(),
-                                    request.name()));
-            return new ExplainAccess.Response(
-                    plain.allowed(),
-                    plain.cause(),
-                    plain.acl(),
-                    plain.trial(),
-                    plain.sentence(),
-                    List.of(),
-                    List.of());
-        }
+        return read(request);
     }
 
     /** This client's principal, with its groups and roles. */
@@ -543,16 +506,9 @@ public final class AdminClient implements AutoCloseable {
         return read(new DescribeSignIn.Request());
     }
 
-    /** The members of all roles. A broker of a release without roles has none. */
+    /** The members of all roles. */
     public List<RoleMember> listRoles() {
-        try {
-            return read(new ListRoles.Request()).members();
-        } catch (MlogException e) {
-            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw e;
-            }
-            return List.of();
-        }
+        return read(new ListRoles.Request()).members();
     }
 
     /**

@@ -72,7 +72,7 @@ public final class ChangePreview {
             if (e.code() == ErrorCode.POLICY_VIOLATION) {
                 throw e;
             }
-            // A change must stay possible if the brokers are too old, too busy or unreachable.
+            // A change must stay possible if the brokers are too busy or unreachable.
             return new ChangePreview(List.of());
         }
     }

@@ -1,6 +1,5 @@
 package io.mlog.client;
 
-import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.DiscardDeletedTopics;
@@ -139,15 +138,6 @@ public final class DeletedTopics {
     }
 
     private <R extends RpcResponse> R call(RpcRequest<R> request) {
-        try {
-            return caller.await(caller.slow(request));
-        } catch (MlogException failure) {
-            if (failure.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw failure;
-            }
-            throw new MlogException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the broker's release of mlog keeps no deleted topics, so deletions are final: upgrade every broker");
-        }
+        return caller.await(caller.slow(request));
     }
 }

@@ -30,7 +30,7 @@ final class IdleReaders {
     /** Limits the rate of requests if the broker has no memory to let them wait. */
     private static final long PAUSE_MS = 10;
 
-    /** A broker of release 0.3.0, or one without memory for a session, is polled this long. */
+    /** A broker without memory for a session is polled this long. */
     private static final long POLL_MS = 30_000;
 
     private final HostPort broker;
@@ -147,9 +147,7 @@ final class IdleReaders {
         session++;
         begun = false;
         inFlight = 0;
-        if (response instanceof ErrorResponse error
-                && (error.code() == ErrorCode.UNKNOWN_TYPE
-                        || error.code() == ErrorCode.POLICY_VIOLATION)) {
+        if (response instanceof ErrorResponse error && error.code() == ErrorCode.POLICY_VIOLATION) {
             pollUntil = Deadline.in(POLL_MS, caller.clock());
         }
         sendAfter(caller.backoff().delayMs(++failures));

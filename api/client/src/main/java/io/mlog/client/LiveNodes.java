@@ -78,12 +78,6 @@ public final class LiveNodes {
         return collect(node -> send(node, request));
     }
 
-    /** Whether a broker has rejected a request that it does not know. */
-    public static boolean isTooOld(Throwable failure) {
-        return MlogException.causeOf(failure) instanceof MlogException error
-                && error.code() == ErrorCode.UNKNOWN_TYPE;
-    }
-
     /** As {@link #ask(RpcRequest)}, for a query of several steps. */
     public <R> Map<DescribeCluster.Node, R> collect(
             Function<DescribeCluster.Node, CompletableFuture<R>> query) {
@@ -107,10 +101,7 @@ public final class LiveNodes {
         return answers;
     }
 
-    /**
-     * Whether the client has a permission. Unlike a denied request, this leaves no audit line. An
-     * older broker cannot tell, and counts as a yes.
-     */
+    /** Whether the client has a permission. Unlike a denied request, this leaves no audit line. */
     public boolean may(Operation operation, ResourceType type, String name) {
         var request =
                 new ExplainAccess.Request(
@@ -123,8 +114,8 @@ public final class LiveNodes {
                                     RetryPolicy.ALWAYS,
                                     Deadline.in(ClusterQueries.NODE_MS, caller.clock())));
             return decision.allowed() || decision.trial();
-        } catch (MlogException unknown) {
-            return isTooOld(unknown);
+        } catch (MlogException _) {
+            return false;
         }
     }
 

@@ -87,11 +87,6 @@ final class LoginExchange {
                     ErrorCode.UNKNOWN_SERVER_ERROR,
                     "the broker sent an unexpected type of response");
         }
-        if (error.code() == ErrorCode.UNKNOWN_TYPE) {
-            throw new MlogException(
-                    ErrorCode.ILLEGAL_SASL_STATE,
-                    "this broker's version does not support authentication: connect without credentials");
-        }
         throw error.retriable()
                 ? new AttemptFailedException(error.message(), false)
                 : new MlogException(error.code(), error.message());
@@ -112,10 +107,7 @@ final class LoginExchange {
                         throw new AttemptFailedException(error.message(), false);
                     }
                     throw new MlogException(
-                            ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-                            error.code() == ErrorCode.UNKNOWN_TYPE
-                                    ? "that broker runs a release without groups: upgrade every broker"
-                                    : error.message());
+                            ErrorCode.CLUSTER_AUTHORIZATION_FAILED, error.message());
                 });
     }
 

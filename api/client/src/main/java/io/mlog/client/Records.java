@@ -101,7 +101,7 @@ public final class Records {
      * Cancel the result to stop waiting.
      *
      * @return false at once if waiting is not possible, so that the caller has to poll: no earlier
-     *     request has found the leader, or the leader runs release 0.3.0 or lacks the memory
+     *     request has found the leader, or the leader lacks the memory
      */
     public CompletableFuture<Boolean> awaitRecord(TopicPartition partition, long offset) {
         Limits.atLeast("offset", offset, 0);

@@ -266,8 +266,18 @@ final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
         if (call != null) {
             call.timer().cancel(false);
             lastUsedNanos = clock.getAsLong();
-            call.reply().complete(decoded.response());
+            call.reply().complete(explained(decoded.response()));
         }
+    }
+
+    /** The client sends only valid types, so a broker that rejects one is too old for it. */
+    private RpcResponse explained(RpcResponse response) {
+        return response instanceof ErrorResponse error && error.code() == ErrorCode.UNKNOWN_TYPE
+                ? ErrorResponse.of(
+                        error.code(),
+                        "the broker at %s runs an older release of mlog, which does not support this request (%s): upgrade the brokers, or use the command or client of their release"
+                                .formatted(address, error.message().split(":", 2)[0]))
+                : response;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.mlog.fixtures.rpc.FakeBroker;
 import io.mlog.fixtures.rpc.FakeBroker.Verdict;
 import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.DiscardDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics;
@@ -65,14 +64,19 @@ class DeletedTopicsTest {
     }
 
     @Test
-    void aBrokerOfAnEarlierReleaseIsExplained() {
-        broker.script(request -> FakeBroker.answer(ErrorCode.UNKNOWN_TYPE, request.type()));
+    void aBrokerOfAnEarlierReleaseIsNamedWithTheRequestThatItLacks() {
+        broker.script(request ->
+                FakeBroker.answer(
+                        ErrorCode.UNKNOWN_TYPE,
+                        "unknown request type '%s': see the reference".formatted(request.type())));
 
         assertThatThrownBy(() -> admin.deletedTopics().list(Optional.empty()))
-                .hasMessageContaining("deletions are final: upgrade every broker")
-                .isInstanceOfSatisfying(
-                        MlogException.class,
-                        error -> assertThat(error.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION));
+                .hasMessageContainingAll(
+                        broker.address() + " runs an older release of mlog",
+                        "'ListDeletedTopics'",
+                        "upgrade the brokers")
+                .hasMessageNotContaining("see the reference");
+        assertThatThrownBy(admin::listRoles).hasMessageContaining("runs an older release of mlog");
     }
 
     private static Verdict page(

@@ -219,7 +219,7 @@ final class LoginTest {
                         .onBehalfOf("User:ann", List.of("Group:eng"), "127.0.0.1");
 
         try (AdminClient admin = AdminClient.connect(config.toBuilder().login(login).build())) {
-            assertThatThrownBy(admin::listTopics).hasMessageContaining("a release without groups");
+            assertThatThrownBy(admin::listTopics).hasMessageContaining("an older release of mlog");
         }
         assertThat(broker.received().toString()).contains("Group:eng").doesNotContain("ListTopics");
     }

@@ -12,7 +12,6 @@ import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
@@ -37,6 +36,7 @@ import io.mlog.storage.OpenedLog;
 import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.compaction.CompactionReport;
 import io.mlog.storage.file.AppendBuffer;
+import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.journal.Journal;
@@ -342,17 +342,20 @@ final class Node implements AutoCloseable {
         return !wanted.isEmpty();
     }
 
-    /** Corrupts the first batch, in a cluster whose other brokers are too old to serve a repair. */
+    /** Corrupts the first batch, and lets a repair fail when it writes the segment. */
     void damage() {
+        partition.log().roll();
+        ByteBuffer intact;
+        try {
+            intact = content(Path.of("/data", ORDERS.toString(), "0".repeat(20) + ".log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         corruptFirstBatch();
-        ReplicaRepair.Reader old =
-                _ -> {
-                    throw new MlogException(ErrorCode.UNKNOWN_TYPE, "ReadReplica");
-                };
-        var _ =
-                partition
-                        .repair()
-                        .attempt(List.of(new ReplicaRepair.Peer("old", true, old)), Loss.REPORT);
+        disk.faults().failWrites(file -> file.toString().endsWith(CheckedFile.TEMPORARY), 0);
+        var peer = new ReplicaRepair.Peer("intact", true, _ -> intact.duplicate());
+        var _ = partition.repair().attempt(List.of(peer), Loss.REPORT);
+        disk.faults().failWrites(_ -> false, 0);
     }
 
     /** Attempts a repair from these replicas. */

@@ -6,7 +6,6 @@ import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.Diagnose;
 import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
-import io.mlog.protocol.ListFindings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Joins the findings of all nodes, so that a cause which several of them see is told once. */
@@ -75,18 +73,7 @@ final class ClusterFindings {
         var answers =
                 nodes.collect(node ->
                         nodes.send(node, new Diagnose.Request(topic, partition))
-                                .thenApply(Diagnose.Response::diagnoses)
-                                .exceptionallyCompose(failure ->
-                                        LiveNodes.isTooOld(failure)
-                                                ? nodes.send(
-                                                                node,
-                                                                new ListFindings.Request(
-                                                                        topic, partition, false))
-                                                        .thenApply(older ->
-                                                                older.findings().stream()
-                                                                        .map(OlderRemedies::of)
-                                                                        .toList())
-                                                : CompletableFuture.failedFuture(failure)));
+                                .thenApply(Diagnose.Response::diagnoses));
         List<Diagnosis> all =
                 answers.values().stream()
                         .flatMap(List::stream)

@@ -82,29 +82,15 @@ public record SeekPlan(String group, List<Move> moves) {
 
     /** Sets the offsets. */
     public void carryOut(AdminClient admin) {
-        try {
-            admin.setOffsets(
-                    group,
-                    moves.stream()
-                            .map(move ->
-                                    new PartitionOffset(
-                                            move.partition().topic(),
-                                            move.partition().partition(),
-                                            move.to()))
-                            .toList());
-        } catch (MlogException e) {
-            if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND) {
-                throw new MlogException(
-                        e.code(),
-                        "the coordinator cannot reset group '%s': a share group needs a broker newer than 0.2.0, or kafka-share-groups --reset-offsets"
-                                .formatted(group));
-            }
-            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw e;
-            }
-            // A coordinator of an earlier build takes them one by one.
-            moves.forEach(move -> admin.commitOffset(group, move.partition(), move.to()));
-        }
+        admin.setOffsets(
+                group,
+                moves.stream()
+                        .map(move ->
+                                new PartitionOffset(
+                                        move.partition().topic(),
+                                        move.partition().partition(),
+                                        move.to()))
+                        .toList());
     }
 
     private static Map<TopicPartition, Long> committed(

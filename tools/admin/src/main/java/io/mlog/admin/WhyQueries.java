@@ -67,16 +67,14 @@ final class WhyQueries {
                 .filter(ClusterFindings::isOfFeature);
     }
 
-    /** The sentences are useful without the findings, which brokers of an early release lack. */
+    /** The sentences are useful without the findings. */
     private static List<String> withFindings(
             List<String> sentences, Supplier<Stream<Finding>> findings) {
         List<String> all = new ArrayList<>(sentences);
         try {
             findings.get().map(Finding::sentence).forEach(all::add);
         } catch (MlogException e) {
-            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
-                all.add("Not everything could be checked: %s.".formatted(e.reason()));
-            }
+            all.add("Not everything could be checked: %s.".formatted(e.reason()));
         }
         return all;
     }

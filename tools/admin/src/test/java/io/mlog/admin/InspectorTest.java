@@ -12,7 +12,6 @@ import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Diagnose;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Finding;
-import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
@@ -74,8 +73,7 @@ class InspectorTest {
         answer(request ->
                 switch (request) {
                     case DescribeLoad.Request _ -> new DescribeLoad.Response(List.of());
-                    case Diagnose.Request _ -> ErrorResponse.of(ErrorCode.UNKNOWN_TYPE, "too old");
-                    case ListFindings.Request _ -> new ListFindings.Response(List.of(), List.of());
+                    case Diagnose.Request _ -> new Diagnose.Response(List.of());
                     default -> ErrorResponse.of(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "loading");
                 });
 

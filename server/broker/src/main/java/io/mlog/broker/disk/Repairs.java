@@ -199,9 +199,7 @@ public final class Repairs implements Feature, RepairService {
             return ByteBuffer.wrap(batches.array(), batches.offset(), batches.length());
         } catch (CompletionException failure) {
             if (MlogException.causeOf(failure) instanceof MlogException error) {
-                throw error.code() == ErrorCode.UNKNOWN_TYPE
-                        ? new MlogException(error.code(), "it runs an older version of mlog")
-                        : error;
+                throw error;
             }
             throw new IOException(failure);
         }

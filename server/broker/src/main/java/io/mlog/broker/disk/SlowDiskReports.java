@@ -35,7 +35,6 @@ final class SlowDiskReports {
         }
     }
 
-    /** A broker that runs 0.3.0 responds with an error, and therefore is never an heir. */
     private void send(BrokerImage other) {
         boolean avoid = comparison.isAvoided();
         long sentMs = timer.nowMs();

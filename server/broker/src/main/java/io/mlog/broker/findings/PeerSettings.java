@@ -10,9 +10,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.features.FeatureContext;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
-import io.mlog.model.MlogException;
 import io.mlog.model.Remedy;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.Feature;
@@ -208,16 +206,13 @@ public final class PeerSettings implements Feature {
                                         other.rpcAddress(),
                                         new DescribeConfigs.Request(Optional.empty()),
                                         TIMEOUT_MS)
-                                .whenComplete(
-                                        (response, failure) -> responded(other, response, failure));
+                                .whenComplete((response, _) -> responded(other, response));
             }
         }
     }
 
     private synchronized void responded(
-            BrokerImage other,
-            DescribeConfigs.@Nullable Response response,
-            @Nullable Throwable failure) {
+            BrokerImage other, DescribeConfigs.@Nullable Response response) {
         pending.remove(other.id());
         if (response != null && response.node().equals(other.nodeId())) {
             Map<String, String> started = new HashMap<>();
@@ -230,10 +225,6 @@ public final class PeerSettings implements Feature {
                 }
             }
             peers.put(other.id(), new Peer(other.bootEpoch(), started, overridden));
-        } else if (failure != null
-                && MlogException.causeOf(failure) instanceof MlogException error
-                && error.code() == ErrorCode.UNKNOWN_TYPE) {
-            peers.put(other.id(), new Peer(other.bootEpoch(), Map.of(), Set.of()));
         }
         updateDefaults();
     }

@@ -9,9 +9,7 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.client.BrokerClient;
 import io.mlog.model.Elapsed;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.FindingCause;
-import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeClock;
 import io.mlog.services.Feature;
 import io.mlog.services.cluster.FindingReport;
@@ -57,9 +55,6 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     private final Timer timer;
     private final long startedMs;
     private final Map<Integer, Reading> readings = new HashMap<>();
-
-    /** The incarnations of brokers that are too old to report their clocks. */
-    private final Map<Integer, Long> tooOld = new HashMap<>();
 
     private final Set<Integer> pending = new HashSet<>();
     private long lastKnownMs;
@@ -175,14 +170,13 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
             if (isDue(peer, status) && pending.add(peer.id())) {
                 var _ =
                         client.call(peer.rpcAddress(), new DescribeClock.Request(), TIMEOUT_MS)
-                                .whenComplete(
-                                        (response, failure) -> responded(peer, response, failure));
+                                .whenComplete((response, _) -> responded(peer, response));
             }
         }
     }
 
     private boolean isDue(BrokerImage peer, Status status) {
-        if (peer.fenced() || Long.valueOf(peer.bootEpoch()).equals(tooOld.get(peer.id()))) {
+        if (peer.fenced()) {
             return false;
         }
         Reading last = readings.get(peer.id());
@@ -193,12 +187,9 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     }
 
     private synchronized void responded(
-            BrokerImage peer,
-            DescribeClock.@Nullable Response response,
-            @Nullable Throwable failure) {
+            BrokerImage peer, DescribeClock.@Nullable Response response) {
         pending.remove(peer.id());
         if (response != null && response.brokerId() == peer.id()) {
-            tooOld.remove(peer.id());
             // A broker of 0.4.0 reports no trusted time, and deletes by its clock.
             long trustedMs = response.trustedMs() == 0 ? response.timeMs() : response.trustedMs();
             long nowMs = timer.nowMs();
@@ -207,11 +198,6 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                             response.timeMs() - nowMs,
                             trustedMs < 0 ? ClockAgreement.NO_EVIDENCE : trustedMs - nowMs);
             readings.put(peer.id(), new Reading(peer.bootEpoch(), times, nowMs));
-        } else if (failure != null
-                && MlogException.causeOf(failure) instanceof MlogException error
-                && error.code() == ErrorCode.UNKNOWN_TYPE) {
-            readings.remove(peer.id());
-            tooOld.put(peer.id(), peer.bootEpoch());
         }
         decide();
     }
@@ -219,13 +205,12 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
     private void decide() {
         List<Integer> peers = peers().stream().map(BrokerImage::id).toList();
         readings.keySet().retainAll(peers);
-        tooOld.keySet().retainAll(peers);
         agreement =
                 agreement.next(
                         wall.millis(),
                         timer.nowMs(),
                         readings.values().stream().map(Reading::times).toList(),
-                        peers.size() - readings.size() - tooOld.size());
+                        peers.size() - readings.size());
     }
 
     @Override
@@ -236,11 +221,6 @@ public final class ClusterClock implements Feature, InstantSource, DeletionClock
                         ? FindingCause.RETENTION_PAUSED
                         : FindingCause.CLOCK_SKEW;
         problem(status).ifPresent(sentence -> report.broker(level(status), cause, sentence));
-        if (readings.isEmpty() && !tooOld.isEmpty()) {
-            report.notChecked(
-                    "The clock of %s was not checked, because the other brokers are too old to report theirs."
-                            .formatted(nodeId));
-        }
     }
 
     /** An ordinary stop raises no alert. */

@@ -48,7 +48,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -365,44 +364,31 @@ final class SchemasTopic implements RegistryLog {
         // Without a leader this throws, so the caller knows that nothing was sent.
         Route current = Route.to(leader.address());
         List<String> groups = request.caller().groups();
-        // An earlier release would ignore a new field, and with it the denials of the groups.
-        CompletableFuture<RegistryApi.Response> sent =
-                groups.isEmpty()
-                        ? broker.client()
-                                .call(
-                                        CHANGES,
-                                        current,
-                                        new CallSchemaRegistry.Request(
-                                                request.method(),
-                                                request.uri(),
-                                                request.body(),
-                                                Optional.of(caller)),
-                                        FORWARD_TIMEOUT_MS)
-                                .thenApply(done ->
-                                        new RegistryApi.Response(done.status(), done.body()))
-                        : broker.client()
-                                .call(
-                                        CHANGES,
-                                        current,
-                                        new ForwardSchemaChange.Request(
-                                                request.method(),
-                                                request.uri(),
-                                                request.body(),
-                                                caller,
-                                                groups),
-                                        FORWARD_TIMEOUT_MS)
-                                .thenApply(done ->
-                                        new RegistryApi.Response(done.status(), done.body()));
-        return sent.exceptionally(failure -> {
-            throw MlogException.causeOf(failure) instanceof MlogException refusal
-                            && refusal.code() == ErrorCode.UNKNOWN_TYPE
-                    ? notPermitted(
-                            "the leader of %s runs a release without %s: upgrade every broker"
-                                    .formatted(
-                                            topic(),
-                                            groups.isEmpty() ? "a schema registry" : "groups"))
-                    : new CompletionException(MlogException.causeOf(failure));
-        });
+
+        return groups.isEmpty()
+                ? broker.client()
+                        .call(
+                                CHANGES,
+                                current,
+                                new CallSchemaRegistry.Request(
+                                        request.method(),
+                                        request.uri(),
+                                        request.body(),
+                                        Optional.of(caller)),
+                                FORWARD_TIMEOUT_MS)
+                        .thenApply(done -> new RegistryApi.Response(done.status(), done.body()))
+                : broker.client()
+                        .call(
+                                CHANGES,
+                                current,
+                                new ForwardSchemaChange.Request(
+                                        request.method(),
+                                        request.uri(),
+                                        request.body(),
+                                        caller,
+                                        groups),
+                                FORWARD_TIMEOUT_MS)
+                        .thenApply(done -> new RegistryApi.Response(done.status(), done.body()));
     }
 
     private static MlogException notPermitted(String why) {

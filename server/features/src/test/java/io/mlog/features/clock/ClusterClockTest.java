@@ -148,29 +148,6 @@ class ClusterClockTest {
     }
 
     @Test
-    void amongOlderBrokersTheRuleOfASingleBrokerAppliesUntilOneIsUpgraded() {
-        failures.putAll(Map.of(2, ErrorCode.UNKNOWN_TYPE, 3, ErrorCode.UNKNOWN_TYPE));
-        ClusterClock clock = firstOf(3);
-        pass(clock, 1000);
-        errorMs = 9 * DAY_MS;
-        pass(clock, 60_000);
-
-        assertThat(requests).isEqualTo(2);
-        assertThat(deletionMs(clock)).isEqualTo(time.millis());
-        assertThat(findings(clock))
-                .contains("node-1 is 9 d ahead of the last", "another 24 h", "not checked");
-
-        pass(clock, DAY_MS);
-        assertThat(deletionMs(clock)).isEqualTo(time.millis() + errorMs);
-
-        failures.remove(2);
-        register(2, 2);
-        pass(clock, 1000);
-        assertThat(deletionMs(clock)).isEqualTo(time.millis());
-        assertThat(findings(clock)).doesNotContain("not checked");
-    }
-
-    @Test
     void aStopOfUpToADayIsOnlyAdvice() {
         stored = Optional.of(TrustedTime.of(time.millis()));
         time.pass(DAY_MS / 2);

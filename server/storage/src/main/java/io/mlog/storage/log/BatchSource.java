@@ -30,7 +30,7 @@ public record BatchSource(String name, Kind kind, Reader reader) {
          *
          * @param leaderEpoch of the wanted batch, for a source that has several at this offset
          * @throws IOException if it is unknown what the source has
-         * @throws io.mlog.model.MlogException the same; UNKNOWN_TYPE from a broker that is too old
+         * @throws io.mlog.model.MlogException the same
          */
         ByteBuffer read(long offset, int leaderEpoch) throws IOException;
     }

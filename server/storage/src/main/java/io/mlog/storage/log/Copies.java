@@ -1,6 +1,5 @@
 package io.mlog.storage.log;
 
-import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
 import io.mlog.records.BatchCheck;
@@ -47,7 +46,6 @@ final class Copies {
     private final Map<String, String> failed = new LinkedHashMap<>();
 
     private final Set<String> used = new LinkedHashSet<>();
-    private String oldBroker = "";
 
     Copies(LeaderEpochs epochs, long startOffset, boolean compacted) {
         this.epochs = epochs;
@@ -74,11 +72,6 @@ final class Copies {
         List<String> names = List.copyOf(used);
         used.clear();
         return names;
-    }
-
-    /** An in-sync replica whose broker cannot serve a repair; empty if there is none. */
-    String oldBroker() {
-        return oldBroker;
     }
 
     /** Passes the whole range to the sink. Offsets below the log start offset become a gap. */
@@ -191,11 +184,6 @@ final class Copies {
                         failure instanceof MlogException error
                                 ? error.reason()
                                 : String.valueOf(failure.getMessage()));
-                if (failure instanceof MlogException error
-                        && error.code() == ErrorCode.UNKNOWN_TYPE
-                        && source.kind() == Kind.IN_SYNC) {
-                    oldBroker = source.name();
-                }
             }
         }
         return ByteBuffer.allocate(0);

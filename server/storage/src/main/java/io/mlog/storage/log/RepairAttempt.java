@@ -78,8 +78,6 @@ final class RepairAttempt {
                     acceptLoss(each, loss, noneBelow);
                 }
                 missing.clear();
-            } else if (!left.isEmpty() && !copies.oldBroker().isEmpty()) {
-                obstacle = copies.oldBroker() + " runs a version of mlog that cannot serve repairs";
             }
         } catch (RepairedSegment.Outdated
                 | CompactedSplice.Rejected

@@ -5,8 +5,6 @@ import io.mlog.core.access.AclRules;
 import io.mlog.core.access.UserGroups;
 import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.ResourceType;
@@ -150,7 +148,7 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
                 admin.listResources(
                         new ListResources.Request(ListResources.Kind.CLUSTER, Optional.empty()));
         Optional<AddressRange> address = AddressRange.parse(self.host());
-        List<String> groups = ownGroups();
+        List<String> groups = admin.describeCaller().groups();
         String cause =
                 admin.explainAccess(
                                 new ExplainAccess.Request(
@@ -175,16 +173,5 @@ record AccessPlanner(Manifest file, Plan plan, AdminClient admin) {
                         "you (%s) lose ALTER on the cluster, and cannot undo this change"
                                 .formatted(self.principal()))
                 : List.of();
-    }
-
-    private List<String> ownGroups() {
-        try {
-            return admin.describeCaller().groups();
-        } catch (MlogException e) {
-            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw e;
-            }
-            return List.of(); // The broker's release has no groups.
-        }
     }
 }

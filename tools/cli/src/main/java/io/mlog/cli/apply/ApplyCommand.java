@@ -103,8 +103,6 @@ public final class ApplyCommand implements Callable<Integer> {
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             return apply(manifest, admin, problems);
-        } catch (MlogException e) {
-            throw Resources.explained(e);
         }
     }
 
@@ -200,10 +198,7 @@ public final class ApplyCommand implements Callable<Integer> {
             return fail(
                     problems,
                     "%s; applied at least %d of %s: run the command again to continue"
-                            .formatted(
-                                    Failure.describe(Resources.explained(e)),
-                                    plan.applied(),
-                                    changes));
+                            .formatted(Failure.describe(e), plan.applied(), changes));
         }
         if (!problems.isEmpty()) {
             return fail(

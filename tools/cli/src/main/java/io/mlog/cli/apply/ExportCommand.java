@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
-import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -61,8 +60,6 @@ public final class ExportCommand implements Callable<Integer> {
             }
             document.putAll(new Export(admin, prefixes, this::warn).document());
             text = YamlWriter.write(document, System.out.charset().equals(UTF_8));
-        } catch (MlogException e) {
-            throw Resources.explained(e);
         }
         if (text.length() > YamlReader.MAX_BYTES) {
             warn("the export is too large for 'mlog apply': split it with --prefix");

@@ -32,13 +32,12 @@ public record LossCheck(AdminClient admin) {
     private static final String NO_PREVIEW =
             "The brokers gave no preview, so the number of records is unknown. Assume that this cannot be undone.";
 
-    /** The user may only alter, or the broker is offline or too old to list defaults. */
+    /** The user may only alter, or the broker is offline. */
     private static final Set<ErrorCode> UNREADABLE =
             Set.of(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-                    ErrorCode.BROKER_NOT_AVAILABLE,
-                    ErrorCode.UNKNOWN_TYPE);
+                    ErrorCode.BROKER_NOT_AVAILABLE);
 
     /** The warnings for a change of a topic. */
     public List<String> of(AlterTopic.Request change) {

@@ -1,8 +1,6 @@
 package io.mlog.cli.apply;
 
 import io.mlog.client.AdminClient;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.protocol.ListResources;
 import io.mlog.protocol.ListResources.Resource;
 import java.util.Map;
@@ -30,14 +28,5 @@ public record Resources(
     public Map<String, String> configsOf(String name) {
         Resource resource = byName.get(name);
         return resource == null ? Map.of() : resource.configs();
-    }
-
-    /** The error, with a message that names the cause if the broker is too old. */
-    static MlogException explained(MlogException error) {
-        return error.code() == ErrorCode.UNKNOWN_TYPE
-                ? new MlogException(
-                        error.code(),
-                        "this command needs brokers of version 0.3.0 or later: upgrade the brokers")
-                : error;
     }
 }

@@ -6,7 +6,6 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.model.ByteSize;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeCluster;
@@ -59,11 +58,7 @@ final class ScrubCommand implements Callable<Integer> {
         try {
             scrub = new Inspector(admin).query(node.addr(), new ScrubReplicas.Request(number == 0));
         } catch (MlogException failure) {
-            notChecked(
-                    node,
-                    failure.code() == ErrorCode.UNKNOWN_TYPE
-                            ? "it runs an older version of mlog"
-                            : failure.reason());
+            notChecked(node, failure.reason());
             return true;
         }
         switch (scrub.state()) {

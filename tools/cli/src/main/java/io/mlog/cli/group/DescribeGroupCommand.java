@@ -7,8 +7,6 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
 import io.mlog.client.why.GroupOverview;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -49,13 +47,11 @@ final class DescribeGroupCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             GroupOverview overview = admin.describeGroup(name);
-            Optional<GroupLag> lag = lag(admin, name);
-            Optional<ShareProgress> share = lag.flatMap(GroupLag::share);
-            Map<TopicPartition, Long> uncommitted = lag.map(GroupLag::uncommitted).orElse(Map.of());
+            GroupLag lag = new Inspector(admin).lag(name);
+            Optional<ShareProgress> share = lag.share();
+            Map<TopicPartition, Long> uncommitted = lag.uncommitted();
             if (share.isPresent()) {
-                out.print(
-                        ShareDescription.of(
-                                admin, lag.orElseThrow(), share.get(), output == Output.JSON));
+                out.print(ShareDescription.of(admin, lag, share.get(), output == Output.JSON));
             } else if (output == Output.JSON) {
                 out.println(GroupJson.of(overview, uncommitted));
             } else {
@@ -64,17 +60,5 @@ final class DescribeGroupCommand implements Callable<Integer> {
         }
         out.flush();
         return 0;
-    }
-
-    /** Empty if the brokers run 0.1.0. */
-    private static Optional<GroupLag> lag(AdminClient admin, String name) {
-        try {
-            return Optional.of(new Inspector(admin).lag(name));
-        } catch (MlogException e) {
-            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 }

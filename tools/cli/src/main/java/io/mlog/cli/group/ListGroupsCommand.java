@@ -6,8 +6,6 @@ import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.protocol.ListGroups;
 import io.mlog.services.groups.GroupListing;
 import java.io.PrintWriter;
@@ -68,15 +66,8 @@ final class ListGroupsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Describing an unloaded group would load it. Brokers of 0.1.0 report no lag. */
+    /** Describing an unloaded group would load it. */
     private static List<GroupLag> lags(AdminClient admin) {
-        try {
-            return new Inspector(admin).lags(group -> !group.state().equals(GroupListing.UNLOADED));
-        } catch (MlogException e) {
-            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw e;
-            }
-            return List.of();
-        }
+        return new Inspector(admin).lags(group -> !group.state().equals(GroupListing.UNLOADED));
     }
 }

@@ -1,5 +1,7 @@
 package io.mlog.cli.login;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.cli.terminal.Contexts;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.OutputOption;
@@ -8,8 +10,6 @@ import io.mlog.cli.terminal.SavedLogin;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCaller;
 import io.mlog.protocol.DescribeSignIn;
 import io.mlog.protocol.oauth.Provider;
@@ -76,12 +76,6 @@ public final class LoginCommand implements Callable<Integer> {
         try (AdminClient anonymous =
                 AdminClient.connect(settings.withTokens(Optional.empty()).builder().build())) {
             client = anonymous.describeSignIn();
-        } catch (MlogException e) {
-            throw e.code() == ErrorCode.UNKNOWN_TYPE
-                    ? new MlogException(
-                            e.code(),
-                            "the broker's release has no single sign-on: upgrade the brokers")
-                    : e;
         }
         SavedLogin saved = contexts.login(name);
         Optional<SavedLogin.Origin> earlier = earlier(saved, name, client.issuer());

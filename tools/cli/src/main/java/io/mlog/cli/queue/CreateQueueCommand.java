@@ -15,7 +15,6 @@ import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ShareStart;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -25,7 +24,6 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterResources.Action;
 import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.CreateTopic;
-import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListTopics;
 import io.mlog.services.shares.QueueDefaults;
@@ -147,7 +145,6 @@ final class CreateQueueCommand implements Callable<Integer> {
         // The delay counts from a record's timestamp, which a producer would otherwise choose.
         delay.ifPresent(_ -> plainConfigs.putIfAbsent("message.timestamp.type", "LogAppendTime"));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            checkVersions(admin);
             Set<String> existing =
                     admin.listTopics().stream()
                             .map(ListTopics.Topic::name)
@@ -258,18 +255,6 @@ final class CreateQueueCommand implements Callable<Integer> {
                 number(count),
                 number(replicas),
                 edits(Map.of(), configs));
-    }
-
-    /** An older broker would reject the group's configs only after a topic has been created. */
-    private static void checkVersions(AdminClient admin) {
-        for (DescribeCluster.Node node : admin.describeCluster().nodes()) {
-            if (MetadataLevel.knownTo(node.version()) < MetadataLevel.SAFEGUARDS) {
-                throw new MlogException(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        "%s runs %s, which has no retry backoff: upgrade all brokers first"
-                                .formatted(node.id(), node.version()));
-            }
-        }
     }
 
     private static void checkType(AdminClient admin, String group) {

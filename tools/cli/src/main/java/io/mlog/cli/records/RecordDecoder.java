@@ -95,7 +95,7 @@ final class RecordDecoder {
                 decoded.forEach(Unavailable::check);
                 return decoded;
             } catch (MlogException e) {
-                failure = Optional.of(Unavailable.explained(e));
+                failure = Optional.of(e);
                 failedNanos = clock.getAsLong();
             }
         }

@@ -205,9 +205,7 @@ final class BundleCollector {
     }
 
     private static String reason(MlogException failure) {
-        return failure.code() == ErrorCode.UNKNOWN_TYPE
-                ? "the broker is older than 0.3.0; collect this on its machine"
-                : Redaction.apply(Printable.line(failure.reason()));
+        return Redaction.apply(Printable.line(failure.reason()));
     }
 
     private static void runAll(List<Runnable> tasks) {

@@ -9,8 +9,6 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.ClientList;
 import io.mlog.model.ByteSize;
 import io.mlog.model.Elapsed;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListClients.Client;
@@ -72,12 +70,6 @@ public final class ClientsCommand implements Callable<Integer> {
                                                     Principals.isWellFormed(name)
                                                             ? name
                                                             : Principals.ofUser(name))));
-        } catch (MlogException e) {
-            throw e.code() == ErrorCode.UNKNOWN_TYPE
-                    ? new MlogException(
-                            e.code(),
-                            "this command needs brokers of version 0.4.0 or later: upgrade the brokers")
-                    : e;
         }
         PrintWriter out = spec.commandLine().getOut();
         if (output.isJson()) {

@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,48 +68,10 @@ final class AcceptLossCommand implements Callable<Integer> {
             }
             var request = new AcceptCorruption.Request(name, partition, force);
             for (DescribeCluster.Node node : replicas) {
-                send(
-                                node.id(),
-                                node.equals(replicas.getFirst()),
-                                () -> new Inspector(admin).query(node.addr(), request))
-                        .ifPresentOrElse(
-                                response -> print(name, node, response.lost()),
-                                () -> printSkipped(node));
+                print(name, node, new Inspector(admin).query(node.addr(), request).lost());
             }
         }
         return 0;
-    }
-
-    /** Empty for a follower whose release cannot accept a loss, so that the others still do. */
-    static Optional<AcceptCorruption.Response> send(
-            String nodeId, boolean leader, Supplier<AcceptCorruption.Response> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (MlogException failure) {
-            if (failure.code() != ErrorCode.UNKNOWN_TYPE) {
-                throw failure;
-            }
-            if (leader) {
-                throw new MlogException(
-                        ErrorCode.UNKNOWN_TYPE,
-                        "%s runs an older version of mlog, which cannot accept a loss: upgrade it first"
-                                .formatted(nodeId));
-            }
-            return Optional.empty();
-        }
-    }
-
-    private void printSkipped(DescribeCluster.Node node) {
-        output.tell(
-                Printable.of(node.id()) + ": skipped, because it runs an older version of mlog",
-                "topic",
-                topic.name(),
-                "partition",
-                partition,
-                "nodeId",
-                node.id(),
-                "skipped",
-                true);
     }
 
     /** The live brokers with a replica. The leader is first, and the others copy its result. */

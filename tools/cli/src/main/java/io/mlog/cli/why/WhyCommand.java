@@ -151,8 +151,8 @@ public final class WhyCommand implements Callable<Integer> {
                 // Only this error says how a deleted topic comes back.
                 throw e;
             }
-            // Brokers of 0.1.0 have no findings, and text needs them only to refer to the runbook.
-            if (kind != Kind.CLUSTER && (e.code() == ErrorCode.UNKNOWN_TYPE || !output.isJson())) {
+            // Text needs the findings only to refer to the runbook.
+            if (kind != Kind.CLUSTER && !output.isJson()) {
                 return List.of();
             }
             throw e;

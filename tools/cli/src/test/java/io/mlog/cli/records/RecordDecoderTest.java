@@ -40,8 +40,8 @@ class RecordDecoderTest {
     }
 
     @Test
-    void automaticDecodingFallsBackSilentlyWithAnOlderBroker() {
-        RecordDecoder decoder = decoder(Mode.AUTOMATIC, failing(ErrorCode.UNKNOWN_TYPE));
+    void automaticDecodingFallsBackSilentlyWithoutARegistry() {
+        RecordDecoder decoder = decoder(Mode.AUTOMATIC, failing(ErrorCode.POLICY_VIOLATION));
 
         assertThat(decoder.decode(RECORDS)).hasSize(3).containsOnly(DecodedRecord.NONE);
         assertThat(err.toString()).isEmpty();
@@ -49,8 +49,8 @@ class RecordDecoderTest {
     }
 
     @Test
-    void requiredDecodingReportsAnOlderBrokerOnce() {
-        RecordDecoder decoder = decoder(Mode.REQUIRED, failing(ErrorCode.UNKNOWN_TYPE));
+    void requiredDecodingReportsAMissingRegistryOnce() {
+        RecordDecoder decoder = decoder(Mode.REQUIRED, failing(ErrorCode.POLICY_VIOLATION));
 
         assertThat(decoder.decode(RECORDS))
                 .extracting(each -> each.value().isPresent())
@@ -58,7 +58,7 @@ class RecordDecoderTest {
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()
-                .contains("the value at offset 1 of t-0", "has no schema registry");
+                .contains("the value at offset 1 of t-0");
         assertThat(decoder.isIncomplete()).isTrue();
     }
 

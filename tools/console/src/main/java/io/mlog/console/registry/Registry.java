@@ -217,18 +217,9 @@ public final class Registry {
     /** The level that applies to a subject, or the global level. */
     public Level level(Optional<String> subject) {
         JsonValue config = get(configPath(subject) + "?defaultToGlobal=true&verbose=true").result();
-        String source =
-                config.optional("compatibilitySource")
-                        .map(JsonValue::text)
-                        .orElseGet(() -> hasOwnConfig(subject) ? "subject" : "global");
+        String source = config.field("compatibilitySource").text();
         return new Level(
                 config.field("compatibilityLevel").text(), source.equals("subject"), source);
-    }
-
-    /** For a broker of release 0.2.0, which does not report where a level is set. */
-    private boolean hasOwnConfig(Optional<String> subject) {
-        return subject.isPresent()
-                && !get(configPath(subject)).is(Reply.NO_OWN_LEVEL, Reply.NO_SUBJECT);
     }
 
     /** Sets the level of a subject, or the global level. */
@@ -306,11 +297,7 @@ public final class Registry {
     }
 
     private Reply call(String method, String uri, String body) {
-        try {
-            return Reply.of(schemas.call(method, uri, body));
-        } catch (MlogException e) {
-            throw Unavailable.explained(e);
-        }
+        return Reply.of(schemas.call(method, uri, body));
     }
 
     private static String normalized(boolean normalize) {

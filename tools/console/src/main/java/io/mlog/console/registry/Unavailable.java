@@ -12,11 +12,11 @@ public final class Unavailable {
     private Unavailable() {}
 
     /**
-     * Whether the broker is too old to have a registry, or its registry is turned off. No other
-     * error of a registry or decoding request has these codes.
+     * Whether the broker's registry is turned off. No other error of a registry or decoding request
+     * has this code.
      */
     public static boolean isCauseOf(MlogException error) {
-        return error.code() == ErrorCode.UNKNOWN_TYPE || error.code() == ErrorCode.POLICY_VIOLATION;
+        return error.code() == ErrorCode.POLICY_VIOLATION;
     }
 
     /** Throws if a broker has not decoded a record because its registry is off. */
@@ -29,14 +29,5 @@ public final class Unavailable {
         if (off.isPresent()) {
             throw new MlogException(ErrorCode.POLICY_VIOLATION, off.get());
         }
-    }
-
-    /** The error, with a message that names the cause if the broker is too old. */
-    public static MlogException explained(MlogException error) {
-        return error.code() == ErrorCode.UNKNOWN_TYPE
-                ? new MlogException(
-                        error.code(),
-                        "the broker's version has no schema registry: upgrade the brokers")
-                : error;
     }
 }

@@ -53,13 +53,9 @@ public final class ValueEncoder {
         this.schemas = schemas;
         this.topic = topic;
         this.message = message;
-        try {
-            schemaId =
-                    OptionalInt.of(
-                            schemas.encode(topic, schema.number(), message, List.of()).schemaId());
-        } catch (MlogException e) {
-            throw Unavailable.explained(e);
-        }
+        schemaId =
+                OptionalInt.of(
+                        schemas.encode(topic, schema.number(), message, List.of()).schemaId());
     }
 
     /** An encoder of keys, whose latest schema is that of the subject {@code TOPIC-key}. */

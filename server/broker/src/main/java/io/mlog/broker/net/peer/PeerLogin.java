@@ -62,16 +62,14 @@ final class PeerLogin {
         try {
             return Optional.of(step(scram.proof(tokenOf(challenge)), Awaited.SIGNATURE));
         } catch (MlogException e) {
-            if (json
-                    && (e.code() == ErrorCode.ILLEGAL_SASL_STATE
-                            || e.code() == ErrorCode.UNKNOWN_TYPE)) {
+            if (json && e.code() == ErrorCode.ILLEGAL_SASL_STATE) {
                 return skip();
             }
             throw e;
         }
     }
 
-    /** The other broker has authentication turned off, or is too old to have it. */
+    /** The other broker has authentication turned off. */
     private Optional<ByteBuffer> skip() {
         security.doWithoutLogin();
         return Optional.empty();
