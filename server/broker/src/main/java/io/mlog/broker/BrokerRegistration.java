@@ -9,6 +9,7 @@ import io.mlog.broker.life.ClusterMembers;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
+import io.mlog.broker.life.MinimumVersion;
 import io.mlog.broker.life.OldCopyCheck;
 import io.mlog.broker.life.RemovalCheck;
 import io.mlog.broker.life.UpgradeHold;
@@ -22,6 +23,7 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.metadata.quorum.VoterPlan;
 import io.mlog.features.client.BrokerClient;
@@ -74,11 +76,14 @@ record BrokerRegistration(
      * The resources that a start needs.
      *
      * @param node the configured values, or those with which the broker rejoins its cluster
+     * @param outdated whether the stored metadata is below the minimum version
      */
     record Start(
             BrokerConfig config,
             NodeConfig node,
             DataDirectory directory,
+            MinimumVersion minimum,
+            boolean outdated,
             ClusterServices services,
             BrokerClient client,
             BrokerPorts ports,
@@ -146,6 +151,9 @@ record BrokerRegistration(
                                 start.readiness(),
                                 start.random())
                         .find();
+        if (!returns || start.outdated()) {
+            start.minimum().checkPeers(MetadataImage.EMPTY, clusterMembers.members());
+        }
         if (!returns) {
             applyDefaultsOf(start, cluster.id());
             if (cluster.founds()) {
@@ -284,6 +292,9 @@ record BrokerRegistration(
         // A joining node has no log to catch up with before it is registered.
         if ((quorumNode.founds() || returns)
                 && untilDone(start, metadata, catchUp(metadata), clusterMembers)) {
+            if (!log.image().clusterId().isEmpty()) {
+                start.minimum().check(log.image(), clusterMembers.members());
+            }
             OldCopyCheck.run(log.image(), start.node().nodeId(), start.directory());
             // The registration of the last upgraded broker would otherwise raise the version.
             Optional<MetadataCommand> hold = UpgradeHold.toStore(log.image(), start.config());
@@ -377,6 +388,7 @@ record BrokerRegistration(
         long toldNanos = System.nanoTime();
         CompletableFuture<T> answer = ask.again();
         while (true) {
+            start.minimum().checkPeers(metadata.log().image(), clusterMembers.members());
             try {
                 return answer.get(LOOK_AROUND_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {

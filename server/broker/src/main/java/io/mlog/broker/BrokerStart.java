@@ -20,6 +20,7 @@ import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.MetadataPropagation;
+import io.mlog.broker.life.MinimumVersion;
 import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.net.peer.NetworkBrokerClient;
 import io.mlog.broker.net.peer.PeerSecurity;
@@ -50,6 +51,7 @@ import io.mlog.config.TopicDefaultConfigs;
 import io.mlog.config.TopicDefaults;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.features.FeatureContext;
@@ -227,6 +229,13 @@ final class BrokerStart {
     }
 
     private RunningBroker run() throws IOException, InterruptedException {
+        // Before the directory is opened, so that a rejected start leaves every file as it was.
+        Optional<MetadataImage> outdated =
+                given.cluster()
+                        .metadataBelow(MetadataLevel.OLDEST, storage.dataDir().resolve("raft"));
+        if (outdated.isPresent()) {
+            new MinimumVersion(live).checkHold(outdated.get());
+        }
         Optional<Rejoin> rejoin = Rejoin.prepare(given.files(), storage.dataDir(), random);
         DataDirectory directory =
                 closing.begun(
@@ -257,7 +266,7 @@ final class BrokerStart {
         QuorumRecovery.finishInterrupted(directory.root().resolve("raft"));
         // After a crash, the abandoned cluster is recovered once more, which empties its journal.
         boolean abandoned = rejoin.filter(it -> it.isAbandoned(directory)).isPresent();
-        Member member = join(directory, rejoin.filter(_ -> !abandoned));
+        Member member = join(directory, rejoin.filter(_ -> !abandoned), outdated.isPresent());
         ExecutorService scans =
                 workers.bounded("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS, OnFailure.LOG);
         ExecutorService previews =
@@ -417,8 +426,9 @@ final class BrokerStart {
         return cache;
     }
 
-    private Member join(DataDirectory directory, Optional<Rejoin> rejoin)
+    private Member join(DataDirectory directory, Optional<Rejoin> rejoin, boolean outdated)
             throws IOException, InterruptedException {
+        MinimumVersion minimum = new MinimumVersion(live);
         BrokerRegistration registration =
                 BrokerRegistration.of(
                         new BrokerRegistration.Start(
@@ -426,6 +436,8 @@ final class BrokerStart {
                                 rejoin.map(it -> config.node().joining(it.peer()))
                                         .orElse(config.node()),
                                 directory,
+                                minimum,
+                                outdated,
                                 given.cluster(),
                                 client,
                                 given.ports(),
@@ -459,6 +471,10 @@ final class BrokerStart {
                         workers,
                         given.whenLeft(),
                         closing);
+        minimum.raise(
+                log,
+                registration.clusterMembers()::members,
+                why -> given.readiness().become(Readiness.Phase.STARTING, why));
         registration.awaitExpectedNodes(given.readiness());
         return new Member(registration, participation);
     }

@@ -13,7 +13,6 @@ import io.mlog.core.metadata.balance.BalanceMode;
 import io.mlog.core.metadata.balance.BalancePolicy;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.core.metadata.quorum.VoterPreferences;
@@ -202,10 +201,6 @@ final class ClusterParticipation implements Feature {
         return peers;
     }
 
-    /**
-     * Older releases cannot turn a voter into an observer, so swaps wait for the balancer's
-     * version.
-     */
     private static VoterPreferences preferences(MetadataImage image, BalancePolicy policy) {
         Map<String, String> racks = new HashMap<>();
         for (BrokerImage broker : image.brokers().values()) {
@@ -213,9 +208,7 @@ final class ClusterParticipation implements Feature {
                 racks.put(broker.nodeId(), broker.rack());
             }
         }
-        boolean swaps =
-                image.level() >= MetadataLevel.BALANCING
-                        && policy.mode().in(image) == BalanceMode.ON;
+        boolean swaps = policy.mode().in(image) == BalanceMode.ON;
         return new VoterPreferences(racks, swaps, policy.offlineMs());
     }
 

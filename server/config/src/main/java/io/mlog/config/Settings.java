@@ -466,6 +466,11 @@ public final class Settings {
                             "",
                             "Highest metadata version to which the cluster is upgraded automatically. Set it to the current version on every broker to keep a rollback possible. 0 means no limit.")
                     .with(DYNAMIC, CLUSTER_WIDE);
+    public static final Setting<Boolean> FINISH_UPGRADE =
+            flag(
+                    "finish-upgrade",
+                    false,
+                    "Raise a metadata version below 12 at startup although max-metadata-version holds it. This rules out a rollback to a release before 0.4.0.");
     public static final Setting<Long> REASSIGNMENT_BYTES_PER_SECOND =
             number(
                             "reassignment-bytes-per-second",
@@ -607,6 +612,7 @@ public final class Settings {
                     ISR_LAG_TIME,
                     ELECTION_WAIT,
                     MAX_METADATA_VERSION,
+                    FINISH_UPGRADE,
                     REASSIGNMENT_BYTES_PER_SECOND,
                     GROUP_MIN_SESSION_TIMEOUT_MS,
                     GROUP_MAX_SESSION_TIMEOUT_MS,

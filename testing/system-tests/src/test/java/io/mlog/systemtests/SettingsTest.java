@@ -246,6 +246,7 @@ class SettingsTest {
         given.put("isr-lag-time", "2000");
         given.put("election-wait-ms", "10000");
         given.put("max-metadata-version", "99");
+        given.put("finish-upgrade", "true");
         given.put("reassignment-bytes-per-second", "1000000");
         given.put("balance", "advise");
         given.put("balance-offline-ms", "60000");

@@ -92,6 +92,15 @@ public interface ClusterServices extends AutoCloseable {
      */
     Optional<DirectoryIdentity> identityOf(String nodeId, Path directory) throws IOException;
 
+    /**
+     * The stored metadata, if its version is below {@code level}. Changes nothing.
+     *
+     * @param directory where the log is kept; may be missing
+     */
+    default Optional<MetadataImage> metadataBelow(int level, Path directory) {
+        return Optional.empty();
+    }
+
     /** The log and the quorum that keeps it; closing the log closes both. */
     record OpenMetadata(MetadataLog log, MetadataQuorum quorum) {}
 

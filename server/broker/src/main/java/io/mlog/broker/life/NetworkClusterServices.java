@@ -12,6 +12,7 @@ import io.mlog.cluster.raft.RaftSettings;
 import io.mlog.cluster.raft.RatisMetadataLog;
 import io.mlog.cluster.raft.ReopeningMetadataLog;
 import io.mlog.cluster.raft.files.BootstrapMark;
+import io.mlog.cluster.raft.files.RaftHistory;
 import io.mlog.cluster.raft.files.RecordedPeer;
 import io.mlog.cluster.raft.rpc.OtherQuorum;
 import io.mlog.cluster.raft.rpc.RaftPort;
@@ -36,17 +37,14 @@ import java.util.function.Consumer;
 public final class NetworkClusterServices implements ClusterServices {
     private final GossipPort gossip;
     private final RaftPort raft;
-    private final EarlierBuilds earlierBuilds = new EarlierBuilds();
-    private final Sealing ofGossip;
-    private final Sealing ofRaft;
+    private final Sealing sealing;
 
     private NetworkClusterServices(GossipPort gossip, RaftPort raft, NodeConfig config) {
         this.gossip = gossip;
         this.raft = raft;
         List<ClusterKey> keys =
                 config.clusterKeys().stream().map(Secret::text).map(ClusterKey::of).toList();
-        ofGossip = new Sealing(keys, config::sealingOptional);
-        ofRaft = new Sealing(keys, () -> config.sealingOptional() || earlierBuilds.mayBeThere());
+        sealing = new Sealing(keys, config::sealingOptional);
     }
 
     /**
@@ -86,12 +84,7 @@ public final class NetworkClusterServices implements ClusterServices {
             Member self, List<HostPort> peers, Consumer<MembershipEvent> listener)
             throws IOException {
         return GossipMembership.start(
-                gossip,
-                new GossipSettings(self, peers, ofGossip, GossipTiming.local()),
-                event -> {
-                    earlierBuilds.heard(event.member().version());
-                    listener.accept(event);
-                });
+                gossip, new GossipSettings(self, peers, sealing, GossipTiming.local()), listener);
     }
 
     @Override
@@ -100,15 +93,7 @@ public final class NetworkClusterServices implements ClusterServices {
             throws IOException {
         ReopeningMetadataLog log =
                 ReopeningMetadataLog.start(
-                        settings(quorumNode),
-                        raft,
-                        quorumNode.peers()::get,
-                        image -> {
-                            earlierBuilds.applied(image.level());
-                            images.accept(image);
-                        },
-                        fatal);
-        earlierBuilds.stored(log.image().level());
+                        settings(quorumNode), raft, quorumNode.peers()::get, images, fatal);
         return new OpenMetadata(log, log);
     }
 
@@ -131,6 +116,11 @@ public final class NetworkClusterServices implements ClusterServices {
         return Optional.of(new BootstrapMark(directory, clusterId));
     }
 
+    @Override
+    public Optional<MetadataImage> metadataBelow(int level, Path directory) {
+        return RaftHistory.below(level, directory);
+    }
+
     private RaftSettings settings(QuorumNode quorumNode) {
         return RaftSettings.of(
                 quorumNode.self(),
@@ -138,7 +128,7 @@ public final class NetworkClusterServices implements ClusterServices {
                 quorumNode.directory(),
                 quorumNode.advertised(),
                 quorumNode.founds() ? RaftSettings.Start.FOUND : RaftSettings.Start.JOIN,
-                ofRaft);
+                sealing);
     }
 
     @Override

@@ -22,13 +22,13 @@ public record UpgradeHold(LiveConfig live, Supplier<MetadataImage> metadata) imp
 
     /**
      * The command that applies a starting broker's hold to all brokers, so that the hold does not
-     * depend on which broker is the controller. Earlier releases ignore the stored setting.
+     * depend on which broker is the controller.
      */
     public static Optional<MetadataCommand> toStore(MetadataImage image, BrokerConfig started) {
         long hold = started.settings().of(Settings.MAX_METADATA_VERSION);
         if (hold == 0
                 || Math.max(hold, image.level()) >= MetadataLevel.NEWEST
-                || image.level() < MetadataLevel.CONFIGS_OF_OTHERS) {
+                || image.level() < MetadataLevel.OLDEST) {
             return Optional.empty();
         }
         boolean superseded =
@@ -46,6 +46,10 @@ public record UpgradeHold(LiveConfig live, Supplier<MetadataImage> metadata) imp
 
     /** The highest metadata version that every broker's setting allows. */
     public int limit(MetadataImage image) {
+        return limit(live, image);
+    }
+
+    static int limit(LiveConfig live, MetadataImage image) {
         // A starting broker can be the controller before its settings follow the metadata.
         long common =
                 stored(live, image, ConfigOwner.ALL_BROKERS)
@@ -68,20 +72,12 @@ public record UpgradeHold(LiveConfig live, Supplier<MetadataImage> metadata) imp
         MetadataImage image = metadata.get();
         int supported = MetadataLevel.knownToAll(image.brokers().values());
         if (supported > image.level() && supported > limit(image)) {
-            Remedy[] finish =
-                    image.level() < MetadataLevel.CONFIGS_OF_OTHERS
-                            ? new Remedy[0]
-                            : new Remedy[] {Remedy.of("cluster finish-upgrade")};
+            Remedy finish = Remedy.of("cluster finish-upgrade");
             report.cluster(
                     FindingReport.Level.ADVICE,
                     FindingCause.UPGRADE_HELD,
-                    "All brokers support metadata version %d, but max-metadata-version holds the cluster at version %d, without the newer features. When you no longer need to roll back, %s."
-                            .formatted(
-                                    supported,
-                                    image.level(),
-                                    finish.length == 0
-                                            ? "restart each broker without that setting"
-                                            : "run " + finish[0]),
+                    "All brokers support metadata version %d, but max-metadata-version holds the cluster at version %d, without the newer features. When you no longer need to roll back, run %s."
+                            .formatted(supported, image.level(), finish),
                     finish);
         }
     }

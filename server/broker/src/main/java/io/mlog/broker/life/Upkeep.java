@@ -7,7 +7,6 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ElectLeaders;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.RaiseLevel;
-import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.FromImage;
@@ -97,6 +96,9 @@ final class Upkeep {
 
     /** Does the due tasks; to be called at least once a second. */
     void look(MetadataImage image, long nowMs) {
+        if (image.level() < MetadataLevel.OLDEST) {
+            return; // The brokers are starting; see MinimumVersion.
+        }
         if (nowMs - lookedMs >= LOOK_MS) {
             lookedMs = nowMs;
             raiseLevel(image);
@@ -119,7 +121,7 @@ final class Upkeep {
                 Math.min(
                         MetadataLevel.knownToAll(image.brokers().values()),
                         levelLimit.applyAsInt(image));
-        if (!image.clusterId().isEmpty() && known > image.level()) {
+        if (known > image.level()) {
             LOG.info(
                     "all brokers support metadata version {}: upgrading the cluster from version {}",
                     known,
@@ -147,11 +149,7 @@ final class Upkeep {
             LOG.info(
                     "adding replicas to internal topic partitions: {}",
                     missing.stream().map(Reassignment::partition).toList());
-            submit(
-                    Duty.COPIES,
-                    image.level() < MetadataLevel.BALANCING
-                            ? new ReassignPartitions(missing)
-                            : new MetadataCommand.ResizePartitions(missing));
+            submit(Duty.COPIES, new MetadataCommand.ResizePartitions(missing));
         }
     }
 

@@ -59,11 +59,18 @@ final class ControllerTest {
 
     @BeforeEach
     void threeBrokers() {
-        submit(new MetadataCommand.CreateCluster("c1", 2));
+        submit(new MetadataCommand.CreateCluster("c1", MetadataLevel.OLDEST));
         for (int id = 1; id <= 3; id++) {
             submit(
                     new MetadataCommand.RegisterBroker(
-                            "node-" + id, "dir-" + id, 100, null, rpc(id), raft(id), null, "1"));
+                            "node-" + id,
+                            "dir-" + id,
+                            100,
+                            null,
+                            rpc(id),
+                            raft(id),
+                            null,
+                            "0.4.0+level12"));
             submit(new MetadataCommand.UnfenceBroker(id, 100, List.of()));
         }
         submit(
@@ -168,12 +175,12 @@ final class ControllerTest {
 
     @Test
     void theMetadataGoesOverToWhatEveryBrokerKnows() {
-        assertThat(log.image().level()).isEqualTo(2);
+        assertThat(log.image().level()).isEqualTo(MetadataLevel.OLDEST);
         controller.leadershipChanged(quorum.lead(2));
         register(1, 200, MetadataLevel.told("1", ""));
         register(2, 200, MetadataLevel.told("1", ""));
         eventually(() -> probed.contains(rpc(3)));
-        assertThat(log.image().level()).isEqualTo(2);
+        assertThat(log.image().level()).isEqualTo(MetadataLevel.OLDEST);
 
         register(3, 200, MetadataLevel.told("1", ""));
 

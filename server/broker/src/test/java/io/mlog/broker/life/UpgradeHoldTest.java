@@ -23,8 +23,8 @@ class UpgradeHoldTest {
     private final MetadataMachine machine = new MetadataMachine(MetadataImage.EMPTY);
 
     @BeforeEach
-    void registerTwoBrokersAtVersion10() {
-        apply(new MetadataCommand.CreateCluster("c", 10));
+    void registerTwoBrokersAtVersion12() {
+        apply(new MetadataCommand.CreateCluster("c", 12));
         HostPort address = new HostPort("127.0.0.1", 1);
         for (String node : List.of("a", "b")) {
             apply(
@@ -45,26 +45,26 @@ class UpgradeHoldTest {
         assertThat(UpgradeHold.toStore(machine.image(), startedWith("0"))).isEmpty();
         assertThat(limit()).isEqualTo(MetadataLevel.NEWEST);
 
-        UpgradeHold.toStore(machine.image(), startedWith("10")).ifPresent(this::apply);
+        UpgradeHold.toStore(machine.image(), startedWith("12")).ifPresent(this::apply);
 
-        assertThat(limit()).isEqualTo(10);
-        assertThat(UpgradeHold.toStore(machine.image(), startedWith("10"))).isEmpty();
+        assertThat(limit()).isEqualTo(12);
+        assertThat(UpgradeHold.toStore(machine.image(), startedWith("12"))).isEmpty();
     }
 
     @Test
     void aDynamicHoldOfAnyBrokerApplies() {
         apply(
                 new MetadataCommand.SetConfigs(
-                        ConfigOwner.broker(2), false, List.of(new ConfigEdit.Put(NAME, "10"))));
+                        ConfigOwner.broker(2), false, List.of(new ConfigEdit.Put(NAME, "12"))));
 
-        assertThat(limit()).isEqualTo(10);
+        assertThat(limit()).isEqualTo(12);
     }
 
     @Test
     void aSettingThatIsLeftOverFromAFinishedUpgradeIsNotStored() {
         apply(new MetadataCommand.RaiseLevel(MetadataLevel.NEWEST));
 
-        assertThat(UpgradeHold.toStore(machine.image(), startedWith("10"))).isEmpty();
+        assertThat(UpgradeHold.toStore(machine.image(), startedWith("12"))).isEmpty();
     }
 
     private int limit() {

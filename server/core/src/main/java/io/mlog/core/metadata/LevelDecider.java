@@ -28,23 +28,35 @@ final class LevelDecider {
             return Decision.accept(List.of());
         }
         image.brokers().values().stream()
-                .filter(broker -> MetadataLevel.knownTo(broker.version()) < command.level())
+                .filter(broker -> blocks(broker, image, command))
                 .min(Comparator.comparingInt(BrokerImage::id))
                 .ifPresent(older -> {
                     throw new MlogException(
                             ErrorCode.UNSUPPORTED_VERSION,
-                            "broker %d (%s) runs %s, which does not support metadata version %d: upgrade or decommission that broker"
-                                    .formatted(
-                                            older.id(),
-                                            older.nodeId(),
-                                            older.version(),
-                                            command.level()));
+                            command.withoutOffline()
+                                    ? "broker %d (%s) runs %s, and is not fenced yet: stop that broker"
+                                            .formatted(older.id(), older.nodeId(), older.version())
+                                    : "broker %d (%s) runs %s, which does not support metadata version %d: upgrade or decommission that broker"
+                                            .formatted(
+                                                    older.id(),
+                                                    older.nodeId(),
+                                                    older.version(),
+                                                    command.level()));
                 });
         List<MetadataRecord> records = new ArrayList<>(List.of(new LevelRaised(command.level())));
         records.addAll(BacklogDecider.raise(image, command.level()));
         records.addAll(DefaultsDecider.raise(image, command.level()));
         records.addAll(BackupDecider.raise(ImageReplay.replay(image, records)));
         return Decision.accept(records);
+    }
+
+    private static boolean blocks(BrokerImage broker, MetadataImage image, RaiseLevel command) {
+        int known = MetadataLevel.knownTo(broker.version());
+        if (command.withoutOffline()) {
+            return known <= MetadataLevel.OLDEST && !broker.fenced();
+        }
+        boolean leftBehind = known < MetadataLevel.OLDEST && image.level() >= MetadataLevel.OLDEST;
+        return known < command.level() && !leftBehind;
     }
 
     /** Refuses a command that brokers of an earlier level would not understand. */

@@ -49,7 +49,6 @@ class LevelTest {
         Refused refused = cluster.refused(new RaiseLevel(3));
         assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(refused.message()).contains("node-3", "0.1.0-SNAPSHOT", "metadata version 3");
-        assertThat(MetadataLevel.knownToAll(cluster.image().brokers().values())).isEqualTo(2);
 
         cluster.start(Commands.broker("node-3", 2, null));
         assertThat(MetadataLevel.knownToAll(cluster.image().brokers().values()))

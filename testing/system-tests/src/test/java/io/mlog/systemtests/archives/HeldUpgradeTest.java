@@ -1,42 +1,94 @@
 package io.mlog.systemtests.archives;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The hold that keeps a rollback possible, on the data of a release with an older version. */
+/** The raise to the minimum metadata version, and the hold that keeps a rollback possible. */
 final class HeldUpgradeTest {
-    private static final Archive ARCHIVE = new Archive("0.3.0", Scenario.STOPPED);
-    private static final int VERSION = 11;
-    private static final String[] NEW_FEATURE = {"role", "add", "billing", "--member", "User:ann"};
+    private static final String HOLD = "--max-metadata-version=" + MetadataLevel.OLDEST;
+
+    @TempDir private Path directory;
 
     @Test
-    void theMetadataVersionIsHeldUntilTheUpgradeIsFinished(@TempDir Path directory)
-            throws Exception {
-        ARCHIVE.unpack(directory);
-        try (TestCluster cluster = TestCluster.in(directory, 1);
+    void theMetadataVersionIsHeldUntilTheUpgradeIsFinished() throws Exception {
+        try (TestCluster cluster = unpack(new Archive("0.3.0", Scenario.STOPPED));
                 Clients clients = new Clients(cluster.addresses())) {
-            ARCHIVE.configure(cluster.node(1), directory);
-            cluster.node(1).start("--max-metadata-version=" + VERSION);
+            cluster.node(1).start(HOLD);
+            assertThat(hasVersion(cluster, MetadataLevel.OLDEST)).isTrue();
             cluster.node(1).stop();
             // The metadata stores the hold, so it outlasts the setting.
             cluster.startAgain();
 
             Await.eventually(() -> findings(clients).contains("UPGRADE_HELD"));
-            assertThat(hasVersion(cluster, VERSION)).isTrue();
-            assertThat(clients.run(NEW_FEATURE).err()).contains("needs metadata version 12");
+            assertThat(hasVersion(cluster, MetadataLevel.OLDEST)).isTrue();
 
             clients.mlog("cluster", "finish-upgrade");
 
             Await.eventually(() -> hasVersion(cluster, MetadataLevel.NEWEST));
             Await.eventually(() -> !findings(clients).contains("UPGRADE_HELD"));
-            clients.mlog(NEW_FEATURE);
         }
+    }
+
+    @Test
+    void aHoldBelowTheMinimumEndsTheStartBeforeAnyFileChanges() throws Exception {
+        try (TestCluster cluster = unpack(new Archive("0.3.0", Scenario.CRASHED))) {
+            Map<Path, String> before = contents(cluster.node(1).dataDir());
+
+            assertThatThrownBy(() -> cluster.node(1).start("--max-metadata-version=11"))
+                    .hasStackTraceContaining("holds the cluster at metadata version 11")
+                    .hasStackTraceContaining("--finish-upgrade");
+            assertThat(contents(cluster.node(1).dataDir())).isEqualTo(before);
+
+            cluster.node(1).start("--max-metadata-version=11", "--finish-upgrade=true");
+            assertThat(hasVersion(cluster, MetadataLevel.OLDEST)).isTrue();
+        }
+    }
+
+    /** The cluster has crashed, so the metadata still shows the third broker as online. */
+    @Test
+    void anOldBrokerThatStaysOfflineDoesNotBlockTheUpgradeAndCanReturn() throws Exception {
+        Archive archive = new Archive("0.1.0", Scenario.CLUSTER);
+        try (TestCluster cluster = unpack(archive);
+                Clients clients = new Clients(cluster.node(1).address())) {
+            cluster.startAgain(List.of(1, 2));
+
+            Await.eventually(() -> hasVersion(cluster, MetadataLevel.NEWEST));
+            clients.mlog("cluster", "finish-upgrade");
+
+            cluster.node(3).start();
+            cluster.awaitConverged();
+            assertThat(Contents.of(archive, cluster))
+                    .containsExactlyElementsOf(OpenedArchive.expectedContents(archive));
+        }
+    }
+
+    private TestCluster unpack(Archive archive) throws Exception {
+        archive.unpack(directory);
+        TestCluster cluster = TestCluster.in(directory, archive.scenario().brokers());
+        cluster.nodes().forEach(node -> archive.configure(cluster.node(node), directory));
+        return cluster;
+    }
+
+    private static Map<Path, String> contents(Path dataDir) throws IOException {
+        Map<Path, String> contents = new HashMap<>();
+        for (Path file : Folders.files(dataDir)) {
+            contents.put(file, Files.readString(file, ISO_8859_1));
+        }
+        return contents;
     }
 
     private static String findings(Clients clients) throws Exception {

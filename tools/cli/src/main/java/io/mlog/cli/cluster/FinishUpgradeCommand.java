@@ -62,7 +62,10 @@ public final class FinishUpgradeCommand implements Callable<Integer> {
                         .max()
                         .orElseThrow();
         for (DescribeCluster.Node node : nodes) {
-            if (MetadataLevel.knownTo(node.version()) < newest) {
+            int known = MetadataLevel.knownTo(node.version());
+            // A full stop has left this broker behind: it cannot return without an upgrade.
+            boolean leftBehind = known < MetadataLevel.OLDEST && newest > MetadataLevel.OLDEST;
+            if (known < newest && !leftBehind) {
                 throw new MlogException(
                         ErrorCode.UNSUPPORTED_VERSION,
                         "%s runs %s, which does not support metadata version %d: upgrade or decommission that broker first"

@@ -3,11 +3,15 @@ package io.mlog.cluster.raft.files;
 import io.mlog.cluster.raft.files.RaftFileContent.Entry;
 import io.mlog.cluster.raft.files.RaftFileContent.Matter;
 import io.mlog.core.metadata.MetadataMachine;
+import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.image.MetadataImage;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Rebuilds the metadata as it was before a file of the log, from the newest earlier snapshot and
@@ -51,6 +55,39 @@ public final class RaftHistory {
                     group + " contains commands of a newer version of mlog: use that version");
         }
         return history.image;
+    }
+
+    /**
+     * The last image of the log in a node's {@code raft} directory, if its metadata version is
+     * below {@code level}. Empty also if the log is missing or unreadable, which opening it
+     * reports. A snapshot of that level spares the replay.
+     */
+    public static Optional<MetadataImage> below(int level, Path directory) {
+        try (Stream<Path> children = Files.list(directory)) {
+            Optional<Path> group =
+                    children.filter(child -> Files.isDirectory(child.resolve("current"))).findAny();
+            if (group.isEmpty() || hasSnapshotOf(level, group.get())) {
+                return Optional.empty();
+            }
+            return Optional.of(latest(group.get()))
+                    .filter(image -> !image.clusterId().isEmpty() && image.level() < level);
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasSnapshotOf(int level, Path group) throws IOException {
+        for (RaftFile file : RaftFile.in(group.resolve("sm"))) {
+            if (file instanceof RaftFile.Snapshot) {
+                try (var in = new DataInputStream(Files.newInputStream(file.path()))) {
+                    in.skipNBytes(ImageCodec.LEVEL_POSITION);
+                    if (in.readInt() >= level) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
     }
 
     private void begin(List<RaftFile> files, long below) throws IOException {

@@ -117,6 +117,10 @@ public final class CommandCodec {
             case RaiseLevel c -> {
                 out.putByte(RAISE_LEVEL);
                 out.putInt(c.level());
+                if (c.withoutOffline()) {
+                    // The number stays, so that an old broker reports the level that it lacks.
+                    out.putByte(1);
+                }
             }
             case RegisterBroker c -> {
                 out.putByte(REGISTER_BROKER);
@@ -296,7 +300,10 @@ public final class CommandCodec {
                     case CREATE_CLUSTER_OF_LEVEL_1 -> new CreateCluster(in.takeText(), 1);
                     case CREATE_CLUSTER ->
                             new CreateCluster(in.takeText(), MetadataLevel.known(in.takeInt()));
-                    case RAISE_LEVEL -> new RaiseLevel(MetadataLevel.known(in.takeInt()));
+                    case RAISE_LEVEL ->
+                            new RaiseLevel(
+                                    MetadataLevel.known(in.takeInt()),
+                                    in.hasMore() && in.takeFlag());
                     case REGISTER_BROKER -> ClusterCommandFields.takeRegistration(in);
                     case CREATE_TOPIC -> takeTopic(in);
                     case DELETE_TOPIC -> new DeleteTopic(in.takeText(), in.takeTopicId());

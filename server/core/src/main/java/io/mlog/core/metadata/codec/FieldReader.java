@@ -117,6 +117,10 @@ final class FieldReader {
         return takeMap(2 * Integer.BYTES, this::takeText, this::takeText);
     }
 
+    boolean hasMore() {
+        return buffer.hasRemaining();
+    }
+
     /** Fails if bytes are left over. */
     public void end() {
         if (buffer.hasRemaining()) {

@@ -61,6 +61,9 @@ public final class ImageCodec {
     /** What {@link #encode} writes. */
     public static final int FORMAT = 1;
 
+    /** The position of the level, which a reader may need without the rest. */
+    public static final int LEVEL_POSITION = 28;
+
     private static final int MAGIC = 0x4d4c4d53;
     private static final int HEADER_BYTES = 12;
     private static final int LEAST_BROKER_BYTES = 44;

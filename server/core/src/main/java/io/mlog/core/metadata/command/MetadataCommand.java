@@ -48,8 +48,14 @@ public sealed interface MetadataCommand {
      * not newer changes nothing; there is no way back.
      *
      * @param level see {@link MetadataLevel}
+     * @param withoutOffline whether brokers that lack the level are disregarded. Releases up to
+     *     0.4.0 cannot read such a command, so all their brokers must be fenced.
      */
-    record RaiseLevel(int level) implements MetadataCommand {}
+    record RaiseLevel(int level, boolean withoutOffline) implements MetadataCommand {
+        public RaiseLevel(int level) {
+            this(level, false);
+        }
+    }
 
     /**
      * Announces a start of a broker's process. The broker does not act on metadata before the image

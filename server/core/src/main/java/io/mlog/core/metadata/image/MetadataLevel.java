@@ -38,6 +38,12 @@ public final class MetadataLevel {
     /** The newest level that this build knows; a cluster founded by this build begins with it. */
     public static final int NEWEST = 13;
 
+    /**
+     * The level of release 0.4.0, the oldest peer. A broker raises the metadata to it before it
+     * serves, so only the replay and the readers of old backups need earlier levels.
+     */
+    public static final int OLDEST = 12;
+
     /** From this level on replicas report their logs while a partition has no leader. */
     public static final int LONGEST_LOG_LEADS = 3;
 
@@ -149,10 +155,15 @@ public final class MetadataLevel {
         return told.find() ? Integer.parseInt(told.group(1)) : UNTOLD;
     }
 
-    /** The newest level that this build and all of {@code brokers} know. */
+    /**
+     * The newest level that this build and all of {@code brokers} know, in a cluster that has
+     * reached {@link #OLDEST}. A broker below that level cannot return without an upgrade, and does
+     * not count.
+     */
     public static int knownToAll(Collection<BrokerImage> brokers) {
         return brokers.stream()
                 .mapToInt(broker -> knownTo(broker.version()))
+                .filter(level -> level >= OLDEST)
                 .reduce(NEWEST, Math::min);
     }
 
