@@ -9,7 +9,6 @@ import io.mlog.config.Exposure;
 import io.mlog.config.GossipPortMode;
 import io.mlog.config.NamedListener;
 import io.mlog.config.Settings;
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.HostPort;
 import io.mlog.services.cluster.AdvertisedAddresses;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,14 +130,6 @@ final class BrokerPorts {
     void belongTo(String clusterId) {
         gossip.ifPresent(
                 port -> port.serveClients(ClusterIds.servesClientsOnGossipPort(clusterId)));
-    }
-
-    /** From now on, the registered brokers tell whether any of them runs an earlier release. */
-    void follow(Supplier<MetadataImage> image) {
-        gossip.ifPresent(port ->
-                port.expectSilentPeers(() ->
-                        image.get().brokers().values().stream()
-                                .anyMatch(AdvertisedAddresses::isEarlierRelease)));
     }
 
     int clientPort() {

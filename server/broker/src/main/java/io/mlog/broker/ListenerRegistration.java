@@ -5,7 +5,6 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.HostPort;
 import io.mlog.services.Feature;
@@ -67,10 +66,7 @@ final class ListenerRegistration implements Feature {
 
     private List<ConfigEdit> edits(MetadataImage image) {
         BrokerImage registered = image.brokers().get(broker.self().brokerId());
-        if (closed
-                || image.level() < MetadataLevel.CONFIGS_OF_OTHERS
-                || registered == null
-                || registered.bootEpoch() != broker.self().bootEpoch()) {
+        if (closed || registered == null || registered.bootEpoch() != broker.self().bootEpoch()) {
             return List.of();
         }
         Map<String, String> stored = image.configs(owner);

@@ -48,7 +48,6 @@ final class ServiceAssembly {
         this.access =
                 new StoredAccess(
                         broker.log(), given.security(), given.certificates(), others::actedOn);
-        given.ports().follow(broker.log()::image);
     }
 
     /** Waits for the first attempt of each; further attempts run in the background. */

@@ -10,7 +10,6 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand.DeclareDefaults;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
@@ -35,46 +34,31 @@ import org.slf4j.LoggerFactory;
  */
 final class StartupDefaults implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(StartupDefaults.class);
-    private static final long RETRY_MS = 200;
-    private static final Retry RETRY = Retry.every(RETRY_MS);
+    private static final Retry RETRY = Retry.every(200);
 
     private final FeatureContext broker;
     private final LiveConfig live;
     private final Map<String, String> values;
-    private final Map<String, String> withRetention;
     private CompletableFuture<?> declaration = CompletableFuture.completedFuture(true);
-    private volatile boolean waitsForUpgrade;
-
-    /** The metadata version of the last declaration; no image is above it before the first. */
-    private volatile int level = Integer.MAX_VALUE;
 
     StartupDefaults(FeatureContext broker, LiveConfig live) {
         this.broker = broker;
         this.live = live;
-        this.values = live.started().settings().stored();
-        this.withRetention = new HashMap<>(values);
+        this.values = new HashMap<>(live.started().settings().stored());
         for (Setting<Long> setting : List.of(Settings.RETENTION_MS, Settings.RETENTION_BYTES)) {
             long limit = live.started().settings().of(setting);
             if (limit >= 0) {
-                withRetention.put(setting.name(), Long.toString(limit));
+                values.put(setting.name(), Long.toString(limit));
             }
         }
     }
 
-    /** Completes when the metadata has this broker's values, or at once if it is too old. */
+    /** Completes when the metadata has this broker's values. */
     synchronized CompletableFuture<?> declare() {
         MetadataImage image = broker.log().image();
         int id = broker.self().brokerId();
-        waitsForUpgrade = image.level() < MetadataLevel.CLUSTER_DEFAULTS;
-        Map<String, String> wanted =
-                image.level() < MetadataLevel.KEPT_TOPICS ? values : withRetention;
-        if (declaration.isDone()) {
-            level = image.level();
-        }
-        if (!waitsForUpgrade
-                && declaration.isDone()
-                && !image.defaults().declaredBy(id).equals(wanted)) {
-            var command = new DeclareDefaults(id, broker.self().bootEpoch(), wanted);
+        if (!image.defaults().declaredBy(id).equals(values)) {
+            var command = new DeclareDefaults(id, broker.self().bootEpoch(), values);
             declaration =
                     RETRY.run(
                             broker.timer(),
@@ -85,21 +69,6 @@ final class StartupDefaults implements Feature {
                                                     && refused.code().retriable()));
         }
         return declaration;
-    }
-
-    @Override
-    public void published(MetadataImage image) {
-        if (image.level() > level) {
-            broker.timer().after(0, this::declareAgain);
-        }
-    }
-
-    private synchronized void declareAgain() {
-        if (!declaration.isDone()) {
-            broker.timer().after(RETRY_MS, this::declareAgain);
-        } else if (broker.log().image().level() > level) {
-            var _ = declare();
-        }
     }
 
     @Override
@@ -125,14 +94,6 @@ final class StartupDefaults implements Feature {
     private List<String> withoutEffect(Consumer<Remedy> remedies) {
         String node = broker.config().node().nodeId();
         List<String> sentences = new ArrayList<>();
-        if (waitsForUpgrade && !values.isEmpty()) {
-            sentences.add(
-                    "%s does not apply %s until the cluster has metadata version %d."
-                            .formatted(
-                                    node,
-                                    String.join(", ", values.keySet()),
-                                    MetadataLevel.CLUSTER_DEFAULTS));
-        }
         StringJoiner names = new StringJoiner(", ");
         Remedy apply = Remedy.of("config");
         SettingValues now = live.now().settings();
@@ -159,20 +120,15 @@ final class StartupDefaults implements Feature {
         if (names.length() > 0) {
             remedies.accept(apply);
             sentences.add(
-                    "%s ignores %s, as did the release that created the cluster. Such a value can change which records are kept. To apply the values, %srun %s."
-                            .formatted(
-                                    node,
-                                    names,
-                                    waitsForUpgrade ? "finish the upgrade, and then " : "",
-                                    apply));
+                    "%s ignores %s, as did the release that created the cluster. Such a value can change which records are kept. To apply the values, run %s."
+                            .formatted(node, names, apply));
         }
         return sentences;
     }
 
     @Override
     public synchronized void close() {
-        waitsForUpgrade = false;
-        level = Integer.MAX_VALUE;
+
         declaration.cancel(false);
     }
 }

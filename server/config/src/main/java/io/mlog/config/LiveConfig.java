@@ -4,7 +4,6 @@ import io.mlog.config.Setting.Trait;
 import io.mlog.config.SettingValues.Source;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,11 +79,7 @@ public final class LiveConfig {
             return; // At startup, two threads deliver images.
         }
         followedIndex = image.appliedIndex();
-        Map<String, String> all = new TreeMap<>(image.configs(ConfigOwner.ALL_BROKERS));
-        if (image.level() < MetadataLevel.CLUSTER_DEFAULTS) {
-            // A restore can bring these values before the metadata rules obey them.
-            Settings.with(Trait.STORED).forEach(setting -> all.remove(setting.name()));
-        }
+        Map<String, String> all = image.configs(ConfigOwner.ALL_BROKERS);
         Stored newer =
                 new Stored(
                         image.defaults().agreed(),

@@ -5,7 +5,6 @@ import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
@@ -205,13 +204,6 @@ public final class NodeFindings {
             report.notChecked(
                     "The topics that %s may not describe were not checked."
                             .formatted(caller.principal()));
-        }
-        for (BrokerImage broker : image.brokers().values()) {
-            if (MetadataLevel.knownTo(broker.version()) < MetadataLevel.SAFEGUARDS) {
-                report.notChecked(
-                        "%s was only partly checked, because it runs an older version of mlog."
-                                .formatted(broker.nodeId()));
-            }
         }
     }
 

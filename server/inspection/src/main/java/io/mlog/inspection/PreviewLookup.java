@@ -12,7 +12,6 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RetentionPolicy;
 import io.mlog.core.metadata.image.TopicBackups;
@@ -286,11 +285,6 @@ final class PreviewLookup {
 
     private Undo window(TopicImage topic, boolean whole) {
         long windowMs = KeptImage.windowMs(settings.image());
-        if (image.level() < MetadataLevel.KEPT_TOPICS) {
-            return Undo.never(
-                    "the cluster has metadata version %d, and keeps deleted data only from version %d"
-                            .formatted(image.level(), MetadataLevel.KEPT_TOPICS));
-        }
         if (windowMs == 0) {
             return Undo.never(KeptImage.WINDOW + " is 0");
         }

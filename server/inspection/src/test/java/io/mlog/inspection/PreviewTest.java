@@ -72,14 +72,6 @@ class PreviewTest {
     }
 
     @Test
-    void aDeletionIsFinalWhileAnEarlierMetadataVersionIsHeld() {
-        Effect effect = only(Request.ofDeletion("orders", false));
-
-        assertThat(effect.undoMs()).isEmpty();
-        assertThat(effect.undo()).contains("cannot be undone", "metadata version 1,");
-    }
-
-    @Test
     void aDeletionIsNotCalledReversibleIfThisBrokerWouldDropTheFiles() {
         broker.topics.metadataVersion = MetadataLevel.NEWEST;
         broker.addPartition("lone", 1, List.of(1), List.of(1));

@@ -3,7 +3,6 @@ package io.mlog.rpc;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -50,7 +49,7 @@ final class NewShareGroups {
 
     /** Completes when the group exists, or may be created. Changes no config that is set. */
     CompletableFuture<Void> prepare(Caller caller, String group, Collection<String> topics) {
-        if (topics.isEmpty() || services.topics().metadata().level() < MetadataLevel.SAFEGUARDS) {
+        if (topics.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return services.groups()

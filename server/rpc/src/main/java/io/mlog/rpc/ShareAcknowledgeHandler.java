@@ -1,7 +1,6 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.ConfigOwner;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -62,14 +61,6 @@ final class ShareAcknowledgeHandler {
                             ErrorCode.UNKNOWN_TOPIC_ID,
                             "the records belong to another topic, or topic %s was deleted and created again"
                                     .formatted(wanted.topic())));
-        }
-        if (topics.metadata().level() < MetadataLevel.SAFEGUARDS
-                && wanted.offsets().stream().anyMatch(each -> each.delayMs().orElse(0) > 0)) {
-            return CompletableFuture.failedFuture(
-                    new MlogException(
-                            ErrorCode.INVALID_CONFIG,
-                            "a release with a delay needs metadata version %d: finish the upgrade of the cluster first"
-                                    .formatted(MetadataLevel.SAFEGUARDS)));
         }
         TopicPartition partition = new TopicPartition(wanted.topic(), wanted.partition());
         return shares.acknowledge(

@@ -95,7 +95,7 @@ public final class SchemaRegistry {
         this.quota = quota;
         TextCache texts = new TextCache(memory, this::indexBytes, this::readText);
         state = new RegistryState(MAX_SHARES * memory.shareBytes(MemoryKind.SCHEMAS), texts::offer);
-        capacity = new Capacity(state, memory, log::allowsLegacyBrokers);
+        capacity = new Capacity(state, memory);
         parsed = new ParsedSchemas(state, texts, memory, worker::nowMs, this::forgetParsed);
         follower = new LogFollower(log, worker, state, this::stateChanged);
         changes = new ChangeQueue(log, follower, worker);
@@ -103,11 +103,7 @@ public final class SchemaRegistry {
         ambiguous = new AmbiguousSubjects(state);
         routes =
                 new Routes(
-                        () ->
-                                new Routes.Cluster(
-                                        log.clusterId(),
-                                        log.allowsLegacyBrokers(),
-                                        log.separatesMapEntries()),
+                        () -> new Routes.Cluster(log.clusterId(), log.separatesMapEntries()),
                         state,
                         changes::highestReserved,
                         follower::lostIds,

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -223,36 +222,6 @@ class RegistryTopicTest extends RegistryFixture {
         broker = 1;
 
         assertGives("GET /subjects?deleted=true", "[]");
-    }
-
-    @Test
-    void aRegistryThatIsFullForOlderBrokersRestartsAndAcceptsSchemasAfterADelete() {
-        cluster = new SimulatedCluster(2, 1, 10 << 20);
-        cluster.legacyBrokers = true;
-        IntFunction<String> large =
-                i ->
-                        body(
-                                json(
-                                        "{'type':'fixed','name':'F','size':%d,'doc':'%s'}"
-                                                .formatted(i, "x".repeat(1000))));
-        int accepted = 0;
-        while (call("POST /subjects/s" + accepted + "/versions", large.apply(accepted + 1)).status()
-                == 200) {
-            assertThat(++accepted).isLessThan(300);
-        }
-        assertThat(assertFails(42209, "POST /subjects/more/versions", large.apply(1000)))
-                .contains("memory limit", "MLOG_HEAP", "metadata version 11");
-        assertThat(cluster.memory.usedBytes(MemoryKind.SCHEMAS))
-                .isBetween(accepted * 1000L, cluster.memory.limitBytes(MemoryKind.SCHEMAS));
-
-        cluster.restart(1);
-        assertThat(ok("GET /subjects")).hasSize(accepted);
-        for (String subject : List.of("s0", "s1")) {
-            ok("DELETE /subjects/" + subject);
-            ok("DELETE /subjects/" + subject + "?permanent=true");
-        }
-        ok("POST /subjects/more/versions", large.apply(1000));
-        assertThat(cluster.memory.usedBytes(MemoryKind.WAITING_REQUESTS)).isZero();
     }
 
     @Test

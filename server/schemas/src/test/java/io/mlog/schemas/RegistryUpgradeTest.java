@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,10 +45,8 @@ class RegistryUpgradeTest extends RegistryFixture {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void everySchemaKeepsItsIdAndVersion(boolean legacyBrokers) {
-        cluster.legacyBrokers = legacyBrokers;
+    @Test
+    void everySchemaKeepsItsIdAndVersion() {
         for (JsonNode old : registrations) {
             for (String route : List.of("", "/versions")) {
                 JsonNode now =
@@ -61,57 +58,11 @@ class RegistryUpgradeTest extends RegistryFixture {
                 assertThat(now.path("version")).as("%s", old).isEqualTo(old.path("version"));
                 assertThat(now.path("guid").asText())
                         .isEqualTo(
-                                legacyBrokers
-                                        ? old.path("guid").asText()
-                                        : old.path("guid")
-                                                .asText()
-                                                .replace(MIRRORED_LEGACY, MIRRORED_CONFLUENT));
+                                old.path("guid")
+                                        .asText()
+                                        .replace(MIRRORED_LEGACY, MIRRORED_CONFLUENT));
             }
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    PROTOBUF | edition = '2023'; message M {}
-                    PROTOBUF | message M { optional group G = 1 { message N {} } }
-                    PROTOBUF | message M { extensions 1; } extend M { optional group G = 1 {} }
-                    PROTOBUF | import 'google/protobuf/go_features.proto'; message M {}
-                    JSON | {'id':'#n','items':{'$ref':'#n'}}
-                    JSON | {'items':[]}
-                    """)
-    void syntaxThatOlderBrokersCannotParseRequiresTheNewVersion(String type, String text) {
-        String typed = "'schemaType':'" + type + "'";
-        cluster.legacyBrokers = true;
-        setMode("copy", "IMPORT");
-
-        assertThat(
-                        List.of(
-                                assertFails(
-                                        42201,
-                                        "POST /subjects/fresh/versions",
-                                        body(json(text), typed)),
-                                assertFails(
-                                        42201,
-                                        "POST /subjects/copy/versions",
-                                        body(json(text), typed, "'id':99"))))
-                .allMatch(message -> message.contains("requires metadata version 11"));
-        cluster.legacyBrokers = false;
-        register("fresh", json(text), typed);
-    }
-
-    @Test
-    void whatOlderBrokersAcceptIsStoredInTheirForm() {
-        String group = "message M { optional group G = 1 [deprecated = true] {} }";
-        cluster.legacyBrokers = true;
-        register("lookahead", json("{'pattern':'(?=a)'}"), "'schemaType':'JSON'");
-        int id = register("group", group, "'schemaType':'PROTOBUF'");
-
-        assertThat(ok("GET /schemas/ids/" + id).path("schema").asText()).contains("group G = 1 {");
-        cluster.legacyBrokers = false;
-        assertThat(register("group", group, "'schemaType':'PROTOBUF'")).isEqualTo(id);
     }
 
     @Test
@@ -230,10 +181,8 @@ class RegistryUpgradeTest extends RegistryFixture {
         return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, oFxu5YV4L8hhHWufcGxhOQ==", "false, IoBKv+9AkINhmcwfA4aJZA=="})
-    void bothGuidsResolveUntilTheSchemaIsDeletedPermanently(boolean legacyBrokers, String md5) {
-        cluster.legacyBrokers = legacyBrokers;
+    @Test
+    void bothGuidsResolveUntilTheSchemaIsDeletedPermanently() {
         List<String> guids = List.of(MIRRORED_LEGACY, MIRRORED_CONFLUENT);
         deletePermanently("reused");
         ok("DELETE /subjects/mirrored/versions/1");
@@ -241,8 +190,7 @@ class RegistryUpgradeTest extends RegistryFixture {
                         new String(
                                 Objects.requireNonNull(cluster.log.getLast().value()).toByteArray(),
                                 UTF_8))
-                .as("the only hash that 0.2.0 would resolve")
-                .contains(md5);
+                .contains("IoBKv+9AkINhmcwfA4aJZA==");
         cluster.compact(true);
         cluster.restart(broker);
 

@@ -57,7 +57,6 @@ final class SimulatedCluster {
     int maxDelayMs;
     double lossRate;
     boolean otherWriter;
-    boolean legacyBrokers;
     boolean upgraded = true;
 
     /** The texts that were requested from the leader. Only the first broker has a replica. */
@@ -358,11 +357,6 @@ final class SimulatedCluster {
         @Override
         public boolean separatesMapEntries() {
             return !upgraded;
-        }
-
-        @Override
-        public boolean allowsLegacyBrokers() {
-            return legacyBrokers;
         }
 
         @Override

@@ -32,7 +32,6 @@ import io.mlog.shares.state.StateKey;
 import io.mlog.shares.state.StateRequests;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -155,11 +154,6 @@ public final class Shares implements ShareService, ShareStorage, Feature {
     @Override
     public CompletableFuture<ByteBuffer> handleState(short apiKey, short version, ByteBuffer body) {
         return stateRequests.handle(apiKey, version, body);
-    }
-
-    @Override
-    public Optional<String> unavailable() {
-        return Optional.empty();
     }
 
     @Override

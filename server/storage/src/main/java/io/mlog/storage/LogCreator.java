@@ -82,11 +82,6 @@ record LogCreator(
         try {
             DescriptorWait.run(() -> deferred.revealSimilar(log.name));
             log.directory = DescriptorWait.call(() -> directories.place(log.name));
-            if (log.plainNameOnly && !DirectoryNames.isPlain(log.directory(), log.name)) {
-                throw new IOException(
-                        "the file system ignores letter case, and the directory %s exists with another spelling: run mlog cluster finish-upgrade, or use another topic name"
-                                .formatted(DirectoryNames.plain(log.name)));
-            }
             log.takesOver = directories.checkVacant(log.directory());
             attempt(log, this::makeDirectory);
         } catch (IOException occupied) {

@@ -19,7 +19,6 @@ public final class NewLog {
     /** Whether the log takes over a directory that has lost its {@code partition.metadata}. */
     boolean takesOver;
 
-    boolean plainNameOnly;
     boolean mayDefer;
 
     /** Null if the log gets its files at once. */
@@ -37,15 +36,7 @@ public final class NewLog {
         this.producers = producers;
     }
 
-    /**
-     * Makes the creation fail if the name {@code TOPIC-PARTITION} is taken, because 0.2.0 opens no
-     * other directory.
-     */
-    public void requirePlainName() {
-        plainNameOnly = true;
-    }
-
-    /** Lets the log get its files when it needs them. The replay of 0.3.0 cannot create them. */
+    /** Lets the log get its files when it needs them. */
     public void deferFiles() {
         mayDefer = true;
     }

@@ -1,7 +1,6 @@
 package io.mlog.tiering;
 
 import io.mlog.core.metadata.command.MetadataLog;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.metrics.Samples;
@@ -247,9 +246,7 @@ final class RunningTier {
     }
 
     private boolean leadsTheCluster() {
-        return settings.hasStore()
-                && pointers.image().level() >= MetadataLevel.TIERED_STORAGE
-                && context.isController().getAsBoolean();
+        return settings.hasStore() && context.isController().getAsBoolean();
     }
 
     private void repeat(long firstMs, long periodMs, Runnable task) {

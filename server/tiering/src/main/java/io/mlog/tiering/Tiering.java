@@ -4,7 +4,6 @@ import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.tiering.TierPolicy;
@@ -148,10 +147,12 @@ public final class Tiering implements Feature, RemoteTier {
 
     @Override
     public TierPolicy policy(String topic, TopicSettings topicSettings) {
-        boolean usable =
-                settings.hasStore() && pointers.image().level() >= MetadataLevel.TIERED_STORAGE;
         return TierPolicy.of(
-                        topic, topicSettings, usable, settings.schemasTopic(), settings.uploadMs())
+                        topic,
+                        topicSettings,
+                        settings.hasStore(),
+                        settings.schemasTopic(),
+                        settings.uploadMs())
                 .withObjectBytes(settings.objectBytes());
     }
 

@@ -3,7 +3,6 @@ package io.mlog.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
@@ -31,8 +30,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers that meet a wrong store, or another copy of their cluster. */
 final class StoreGuardTest {
@@ -273,47 +270,19 @@ final class StoreGuardTest {
     }
 
     @Test
-    void aHeldVersionWritesNoIdentityAndStillStopsAtAForeignBackup() throws IOException {
-        cluster.goBackTo(
-                new MetadataImage(
-                        5,
-                        5,
-                        MetadataLevel.TIERED_STORAGE,
-                        "c",
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        1,
-                        0,
-                        Map.of(),
-                        AccessImage.EMPTY));
-        controller.expect(State.CONFIRMED);
-        backUp(cluster.image().stepped(10));
-        controller.expect(State.FOREIGN_HISTORY);
-        cluster.goBackTo(cluster.image().stepped(20));
-        controller.expect(State.FOREIGN_HISTORY).cannotChange();
-
-        controller.guard.adopt(false).join();
-
-        controller.expect(State.CONFIRMED);
-        assertThat(cluster.keys("c/identity/")).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aHeldVersionRemembersAForeignHistoryUntilTheAdoption(boolean upgraded) throws IOException {
+    void aForeignHistoryThatVersion10StoredLastsUntilTheAdoption() throws IOException {
         StoredCluster held = new StoredCluster("c", cluster.store, MetadataLevel.TIERED_STORAGE);
         backUp(held.image().stepped(10));
-        Broker follower = new Broker(held, cluster.store, false).expect(State.FOREIGN_HISTORY);
+        held.apply(
+                new MetadataCommand.SetConfigs(
+                        ConfigOwner.ALL_BROKERS,
+                        false,
+                        List.of(new ConfigEdit.Put(ConfigOwner.STORE_CONTESTED, "c"))));
         held.goBackTo(
-                ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(held.image().stepped(20)))));
-        assertThat(held.image().level()).isEqualTo(MetadataLevel.TIERED_STORAGE);
-        if (upgraded) {
-            held.goBackTo(
-                    ImageReplay.replay(
-                            held.image(),
-                            List.of(new MetadataRecord.LevelRaised(MetadataLevel.SAFEGUARDS))));
-        }
+                ImageReplay.replay(
+                        held.image().stepped(20),
+                        List.of(new MetadataRecord.LevelRaised(MetadataLevel.OLDEST))));
+        Broker follower = new Broker(held, cluster.store, false).expect(State.FOREIGN_HISTORY);
 
         Broker restarted = new Broker(held, cluster.store, true).expect(State.FOREIGN_HISTORY);
         restarted.cannotChange();

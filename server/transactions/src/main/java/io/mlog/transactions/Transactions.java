@@ -1,8 +1,5 @@
 package io.mlog.transactions;
 
-import io.mlog.core.metadata.image.BrokerImage;
-import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionVersion;
@@ -32,7 +29,6 @@ import java.util.function.Supplier;
 public final class Transactions implements TransactionService {
     private final TransactionCoordinator coordinator;
     private final MarkerWriter markers;
-    private final TopicService topics;
     private final GroupService groups;
     private final InternalTopicCreation stateTopic;
 
@@ -50,7 +46,6 @@ public final class Transactions implements TransactionService {
             int replicas) {
         this.coordinator = coordinator;
         this.markers = markers;
-        this.topics = topics;
         this.groups = groups;
         this.stateTopic =
                 new InternalTopicCreation(
@@ -59,7 +54,7 @@ public final class Transactions implements TransactionService {
 
     @Override
     public CompletableFuture<Integer> coordinatorOf(String transactionalId) {
-        return onceKnownToAll(stateTopic::topic)
+        return attempt(stateTopic::topic)
                 .thenApply(topic ->
                         leader(transactionalId, StateTopic.partitionOf(transactionalId, topic)));
     }
@@ -123,7 +118,7 @@ public final class Transactions implements TransactionService {
 
     @Override
     public CompletableFuture<Void> write(MarkerCommand marker) {
-        return onceKnownToAll(() -> {
+        return attempt(() -> {
             StateTopic.refuseTransactionsIn(marker.partition());
             if (marker.producerId() < 0 || marker.epoch() < 0) {
                 throw new MlogException(
@@ -145,37 +140,11 @@ public final class Transactions implements TransactionService {
         return coordinator.describe(transactionalId);
     }
 
-    private <T> CompletableFuture<T> onceKnownToAll(Supplier<CompletableFuture<T>> call) {
-        MetadataImage image = topics.metadata();
+    private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> call) {
         try {
-            return image.level() >= MetadataLevel.TRANSACTIONS
-                    ? call.get()
-                    : CompletableFuture.failedFuture(notYet(image));
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+            return call.get();
+        } catch (MlogException error) {
+            return CompletableFuture.failedFuture(error);
         }
-    }
-
-    /**
-     * Final while a broker is too old, so that the client shows the sentence; else the level is
-     * about to rise.
-     */
-    private static MlogException notYet(MetadataImage image) {
-        List<String> older =
-                image.brokers().values().stream()
-                        .filter(broker ->
-                                MetadataLevel.knownTo(broker.version())
-                                        < MetadataLevel.TRANSACTIONS)
-                        .map(BrokerImage::nodeId)
-                        .sorted()
-                        .toList();
-        return older.isEmpty()
-                ? new MlogException(
-                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "the cluster is about to enable transactions; retry")
-                : new MlogException(
-                        ErrorCode.INVALID_REQUEST,
-                        "transactions require mlog 0.2.0 or later on every broker: upgrade "
-                                + String.join(", ", older));
     }
 }

@@ -445,7 +445,7 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     @Override
-    public List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion) {
+    public List<Opened> open(List<ImageDelta.Replica> replicas) {
         Map<TopicId, TopicSettings> settings = new HashMap<>();
         List<NewLog> missing = new ArrayList<>();
         List<Opened> opened = new ArrayList<>();
@@ -460,12 +460,7 @@ public final class DiskPartitionStore implements PartitionStore {
                                     id -> latestImage.kept().applied(id, settings(topic))),
                             missing));
         }
-        if (metadataVersion < MetadataLevel.SAFEGUARDS) {
-            missing.forEach(NewLog::requirePlainName);
-        }
-        if (metadataVersion >= MetadataLevel.DEFERRED_FILES) {
-            missing.forEach(NewLog::deferFiles);
-        }
+        missing.forEach(NewLog::deferFiles);
         directory.createLogs(missing, creation);
         return opened;
     }
@@ -616,9 +611,7 @@ public final class DiskPartitionStore implements PartitionStore {
     @Override
     public void delete(Partition partition, boolean reassigned) throws IOException {
         TopicId id = partition.topicId();
-        boolean mayBeUndeleted =
-                latestImage.level() >= MetadataLevel.KEPT_TOPICS
-                        && latestImage.topic(id).isPresent();
+        boolean mayBeUndeleted = latestImage.topic(id).isPresent();
         if (!reassigned && (latestImage.kept().topic(id).isPresent() || mayBeUndeleted)) {
             // The producer state is saved with the log, so it is released afterwards.
             deleted.keep(latestImage, partition);

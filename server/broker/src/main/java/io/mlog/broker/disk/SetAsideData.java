@@ -1,7 +1,6 @@
 package io.mlog.broker.disk;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
 import io.mlog.services.cluster.FindingReport;
@@ -88,7 +87,7 @@ final class SetAsideData {
     /** The commands that bring back the first locations, under names that are free. */
     private List<String> undeletions() {
         MetadataImage image = metadata.get();
-        if (found.isEmpty() || image.level() < MetadataLevel.KEPT_TOPICS) {
+        if (found.isEmpty()) {
             return List.of();
         }
         Set<SetAsideTopics.Entry> entries = new LinkedHashSet<>();

@@ -23,9 +23,6 @@ final class GossipDetector extends ChannelInboundHandlerAdapter {
     /** Gossip begins with "mlogsip1"; no client protocol begins with this letter. */
     private static final byte GOSSIP_FIRST_BYTE = 'm';
 
-    /** A broker of an earlier release waits 2 s for the handshake. */
-    private static final long SILENT_PEER_MS = 250;
-
     private static final long SILENT_CLIENT_MS = 2000;
 
     /** How long a client waits while a starting broker does not know whether to serve it. */
@@ -56,18 +53,13 @@ final class GossipDetector extends ChannelInboundHandlerAdapter {
         } else if (!target.port().decision().getNow(true)) {
             ctx.executor().execute(() -> toGossip(ctx));
         } else {
-            after(ctx, SILENT_PEER_MS, () -> silent(ctx));
+            after(ctx, SILENT_CLIENT_MS, () -> silent(ctx));
         }
     }
 
     private void silent(ChannelHandlerContext ctx) {
-        if (!received.isEmpty()) {
-            return;
-        }
-        if (target.port().expectsSilentPeers()) {
-            toGossip(ctx);
-        } else {
-            after(ctx, SILENT_CLIENT_MS, () -> whenDecided(ctx));
+        if (received.isEmpty()) {
+            whenDecided(ctx);
         }
     }
 

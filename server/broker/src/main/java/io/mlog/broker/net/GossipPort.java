@@ -12,7 +12,6 @@ import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /**
  * Passes the gossip connections that the {@link Listener} accepts on to gossip, and knows whether
@@ -26,7 +25,6 @@ public final class GossipPort implements Acceptor {
     private final CompletableFuture<Boolean> servesClients = new CompletableFuture<>();
     private final InetSocketAddress resolved;
     private volatile HostPort address;
-    private volatile BooleanSupplier silentPeers = () -> true;
     private boolean closed; // guarded by this
 
     /** The port for the value of {@code bind-addr}. May ask the system's resolver. */
@@ -47,18 +45,6 @@ public final class GossipPort implements Acceptor {
 
     CompletableFuture<Boolean> decision() {
         return servesClients;
-    }
-
-    /**
-     * Sets whether a connection that sends nothing may be from a broker of an earlier release,
-     * which waits for this broker's handshake. Until this call, that is assumed.
-     */
-    public void expectSilentPeers(BooleanSupplier possible) {
-        silentPeers = possible;
-    }
-
-    boolean expectsSilentPeers() {
-        return silentPeers.getAsBoolean();
     }
 
     /** False where a named listener has opened the port on more interfaces than bind-addr names. */

@@ -1,7 +1,6 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
@@ -119,10 +118,6 @@ public final class ClientTopics implements TopicService {
 
     @Override
     public CompletableFuture<Void> delete(String topic) {
-        // Before this metadata version, schema IDs are not reserved: a new topic would reuse them.
-        if (storesSchemas(topic) && topics.metadata().level() < MetadataLevel.SAFEGUARDS) {
-            return losesSchemas(topic, "deleting it before the upgrade is finished");
-        }
         return unlessInternal(
                 topic,
                 topic.equals(InternalTopics.CONSUMER_OFFSETS)
@@ -244,7 +239,7 @@ public final class ClientTopics implements TopicService {
         try {
             Optional.ofNullable(configs.get(TopicConfigs.SCHEMA_VALIDATION))
                     .filter(value -> !value.equals(current.get(TopicConfigs.SCHEMA_VALIDATION)))
-                    .ifPresent(this::checkValidation);
+                    .ifPresent(TopicConfigs.known(TopicConfigs.SCHEMA_VALIDATION)::check);
             Optional.ofNullable(configs.get(TopicConfigs.DELETION_PROTECTION))
                     .filter(value -> !value.equals(current.get(TopicConfigs.DELETION_PROTECTION)))
                     .ifPresent(value -> checkProtection(topic, value));
@@ -303,40 +298,12 @@ public final class ClientTopics implements TopicService {
                 });
     }
 
-    /**
-     * Rejects schema validation below its metadata version, because a leader of an earlier release
-     * would store the config but validate nothing.
-     */
-    private void checkValidation(String value) {
-        String checked = TopicConfigs.known(TopicConfigs.SCHEMA_VALIDATION).check(value);
-        if (!checked.equals("off") && topics.metadata().level() < MetadataLevel.BALANCING) {
-            throw new MlogException(
-                    ErrorCode.INVALID_CONFIG,
-                    "%s=%s needs metadata version %d, but the cluster is at version %d: upgrade every broker"
-                            .formatted(
-                                    TopicConfigs.SCHEMA_VALIDATION,
-                                    checked,
-                                    MetadataLevel.BALANCING,
-                                    topics.metadata().level()));
-        }
-    }
-
-    /**
-     * Rejects deletion protection for internal topics, and below its metadata version, where the
-     * config would be stored but protect nothing.
-     */
-    private void checkProtection(String topic, String value) {
+    /** Rejects deletion protection for internal topics. */
+    private static void checkProtection(String topic, String value) {
         if (TopicConfigs.known(TopicConfigs.DELETION_PROTECTION).check(value).equals("false")) {
             return;
         }
         InternalTopics.refuse(topic, "it cannot be deleted, and needs no deletion.protection");
-        int metadataVersion = topics.metadata().level();
-        if (metadataVersion < MetadataLevel.KEPT_TOPICS) {
-            throw new MlogException(
-                    ErrorCode.INVALID_CONFIG,
-                    "deletion.protection=true needs metadata version %d, but the cluster is at version %d: finish the upgrade of the cluster first"
-                            .formatted(MetadataLevel.KEPT_TOPICS, metadataVersion));
-        }
     }
 
     private static <T> CompletableFuture<T> unlessInternal(

@@ -5,7 +5,6 @@ import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
@@ -32,8 +31,6 @@ final class DeadLetterChange {
     private final SetConfigs command;
     private final DeadLetterConfigs before;
     private final DeadLetterConfigs after;
-    private final boolean storesAuthors;
-    private final boolean storesGroups;
 
     /** The dead-letter configs that the command sets or resets. */
     private final List<String> edited;
@@ -46,8 +43,6 @@ final class DeadLetterChange {
         this.command = command;
         this.before = new DeadLetterConfigs(image.configs(command.owner()));
         this.after = new DeadLetterConfigs(after);
-        this.storesAuthors = image.level() >= MetadataLevel.SAFEGUARDS;
-        this.storesGroups = image.level() >= MetadataLevel.GROUPS_AND_ROLES;
         this.edited = editedBy(command);
     }
 
@@ -63,13 +58,6 @@ final class DeadLetterChange {
             return CompletableFuture.completedFuture(Set.<String>of())
                     .thenApply(topics -> checked(topics, Optional.empty()));
         }
-        if (!storesGroups && !caller.groups().isEmpty()) {
-            // Without its groups, the author would later escape their denials.
-            throw new MlogException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "dead letters of a user who is in groups need metadata version %s: finish the upgrade, or ask an administrator to set the config"
-                            .formatted(MetadataLevel.GROUPS_AND_ROLES));
-        }
         var author =
                 new DeadLetterConfigs.Author(
                         new UserGroups(caller.principal(), caller.groups()), caller.host());
@@ -82,9 +70,6 @@ final class DeadLetterChange {
         List<Need> needs = new ArrayList<>();
         after.topic().ifPresent(topic -> needs.add(new Need(Operation.WRITE, topic)));
         topics.stream().sorted().forEach(topic -> needs.add(new Need(Operation.READ, topic)));
-        if (!storesAuthors && after.copiesRecords()) {
-            needs.add(new Need(Operation.READ, ALL_TOPICS));
-        }
         // Tools send configs again that they do not change, and AlterConfigs always has all of
         // them.
         boolean unchanged =
@@ -108,10 +93,7 @@ final class DeadLetterChange {
         String what;
         if (need.operation == Operation.WRITE) {
             what = "the dead-letter topic " + topic;
-        } else if (topic.equals(ALL_TOPICS)) {
-            what =
-                    "all topics until the upgrade to metadata version %d is finished"
-                            .formatted(MetadataLevel.SAFEGUARDS);
+
         } else if (caller.sees(topic)) {
             what = "the group's topic " + topic;
         } else {
@@ -142,9 +124,6 @@ final class DeadLetterChange {
     }
 
     private SetConfigs withAuthor(SetConfigs change, Optional<DeadLetterConfigs.Author> author) {
-        if (!storesAuthors) {
-            return change;
-        }
         List<ConfigEdit> edits = new ArrayList<>(change.edits());
         for (String name : editedBy(change)) {
             String entry = DeadLetterConfigs.authorEntry(name);

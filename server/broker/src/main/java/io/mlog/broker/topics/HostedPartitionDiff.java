@@ -3,7 +3,6 @@ package io.mlog.broker.topics;
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.PartitionView;
@@ -132,9 +131,7 @@ final class HostedPartitionDiff {
     }
 
     private static boolean startWithoutFiles(MetadataImage image, Set<TopicImage> topics) {
-        return image.level() >= MetadataLevel.DEFERRED_FILES
-                && topics.stream()
-                        .noneMatch(topic -> image.kept().returned().containsKey(topic.id()));
+        return topics.stream().noneMatch(topic -> image.kept().returned().containsKey(topic.id()));
     }
 
     LogBacklog backlog() {
@@ -178,7 +175,7 @@ final class HostedPartitionDiff {
                         new ImageDelta.Replica(topic, topic.partitions().get(name.partition())));
             }
         }
-        List<PartitionStore.Opened> opened = store.open(replicas, appliedImage.level());
+        List<PartitionStore.Opened> opened = store.open(replicas);
         // The new followers of one step share their first fetch request.
         WakeUps.after(() -> {
             for (int i = 0; i < replicas.size(); i++) {

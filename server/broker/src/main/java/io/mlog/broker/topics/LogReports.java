@@ -8,7 +8,6 @@ import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.IsrMember;
@@ -66,7 +65,7 @@ public final class LogReports {
             TopicImage topic,
             PartitionImage partition,
             @Nullable Partition present) {
-        if (image.level() >= MetadataLevel.LONGEST_LOG_LEADS && isInService(image)) {
+        if (isInService(image)) {
             TopicIdPartition id = new TopicIdPartition(topic.id(), partition.partition());
             wanted(id, partition, present).ifPresent(report -> reports.add(id, report));
         }

@@ -1,7 +1,6 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.BrokerRemovalPlan;
-import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
@@ -10,7 +9,6 @@ import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.TopicImage;
@@ -75,28 +73,13 @@ public final class MetadataPlacement implements PlacementService {
                         })
                 .thenCompose(wishes ->
                         log.image().level() < MetadataLevel.AUTOMATIC_REPLICAS
-                                ? reassignUnpinned(wishes)
+                                ? results(new MetadataCommand.ResizePartitions(wishes))
                                 : results(new MetadataCommand.SetReplicationFactor(wishes)));
     }
 
     @Override
     public CompletableFuture<List<PartitionResult>> unpin(List<TopicPartition> partitions) {
-        MetadataCommand command = new MetadataCommand.UnpinPartitions(partitions);
-        MetadataImage image = log.image();
-        // An older broker could not read the command, so it is rejected without entering the log.
-        if (image.level() < MetadataLevel.BALANCING
-                && MetadataMachine.preview(image, command)
-                        instanceof CommandResult.Refused refused) {
-            return CompletableFuture.failedFuture(refused.toException());
-        }
-        return results(command);
-    }
-
-    /** Reassigns to brokers that the cluster chose. Before the balancer's version, nothing pins. */
-    private CompletableFuture<List<PartitionResult>> reassignUnpinned(List<Reassignment> wishes) {
-        return log.image().level() < MetadataLevel.BALANCING
-                ? reassign(wishes)
-                : results(new MetadataCommand.ResizePartitions(wishes));
+        return results(new MetadataCommand.UnpinPartitions(partitions));
     }
 
     @Override
@@ -146,7 +129,7 @@ public final class MetadataPlacement implements PlacementService {
             case BrokerRemovalPlan.Step.Await(int partitions) ->
                     CompletableFuture.completedFuture(new LeaveProgress(Phase.MOVING, partitions));
             case BrokerRemovalPlan.Step.Move(List<Reassignment> moves) ->
-                    reassignUnpinned(moves)
+                    results(new MetadataCommand.ResizePartitions(moves))
                             .thenApply(MetadataPlacement::allChanged)
                             .thenCompose(done -> leave(nodeId, fewerReplicas));
             case BrokerRemovalPlan.Step.Mark(int brokerId) ->

@@ -296,11 +296,7 @@ public final class MetadataTopics implements TopicService {
             if (tiering.hasStore() && before.isPresent()) {
                 tiering.check(topic, before.get(), change.after(before.get(), image.level()));
             }
-            image.topic(topic)
-                    .filter(found -> !image.remote().of(found.id()).isEmpty())
-                    .ifPresent(found ->
-                            TieringRules.checkDisabling(
-                                    image, found, change.after(found.configs(), image.level())));
+
             return configuring(before.orElse(Map.of()), command, validateOnly);
         });
     }
@@ -312,8 +308,7 @@ public final class MetadataTopics implements TopicService {
                     if (!validateOnly
                             && TopicConfigs.enablesTiering(topic.configs())
                             && !TopicConfigs.enablesTiering(before)) {
-                        TieringNotices.warnIfInactive(
-                                tiering.hasStore(), log.image().level(), List.of(topic.name()));
+                        TieringNotices.warnIfInactive(tiering.hasStore(), List.of(topic.name()));
                     }
                     return topic;
                 });

@@ -37,12 +37,8 @@ public interface PartitionStore {
         Partition take() throws IOException;
     }
 
-    /**
-     * Opens the replicas, and creates those that do not exist. Results are in the same order.
-     *
-     * @param metadataVersion limits the formats that may be written
-     */
-    List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion);
+    /** Opens the replicas, and creates those that do not exist. Results are in the same order. */
+    List<Opened> open(List<ImageDelta.Replica> replicas);
 
     /** Takes the image by which the following calls keep, delete and bring back logs. */
     default void follow(MetadataImage image) {}

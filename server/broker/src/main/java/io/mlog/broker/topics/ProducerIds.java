@@ -3,7 +3,6 @@ package io.mlog.broker.topics;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.services.transactions.ProducerIdentity;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +41,7 @@ public final class ProducerIds {
     private CompletableFuture<Void> reserve() {
         CompletableFuture<Void> started = new CompletableFuture<>();
         reserving = started;
-        boolean ownRange = log.image().level() >= MetadataLevel.LINKS;
-        log.submit(new MetadataCommand.AllocateProducerIds(BLOCK, ownRange))
+        log.submit(new MetadataCommand.AllocateProducerIds(BLOCK, true))
                 .whenComplete((result, failure) -> reserved(started, result, failure));
         return started;
     }

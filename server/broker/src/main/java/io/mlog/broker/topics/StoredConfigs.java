@@ -1,7 +1,6 @@
 package io.mlog.broker.topics;
 
 import io.mlog.config.BrokerConfigs;
-import io.mlog.config.Setting.Trait;
 import io.mlog.config.Settings;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
@@ -15,7 +14,6 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.groups.embed.GroupConfigTable;
-import io.mlog.groups.embed.OwnGroupConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.security.Caller;
@@ -136,11 +134,8 @@ public final class StoredConfigs implements ConfigService {
 
     private CompletableFuture<Void> submit(
             SetConfigs command, MetadataImage image, boolean validateOnly) {
-        if (image.level() < MetadataLevel.CONFIGS_OF_OTHERS && onlyTakesAway(command)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        // An older broker could not read the command, so it is rejected without entering the log.
-        if (validateOnly || image.level() < MetadataLevel.CONFIGS_OF_OTHERS) {
+
+        if (validateOnly) {
             return CompletableFuture.completedFuture(
                             MetadataMachine.preview(image, command, log.admission()))
                     .thenAccept(StoredConfigs::done);
@@ -149,11 +144,6 @@ public final class StoredConfigs implements ConfigService {
                 .thenApply(StoredConfigs::done)
                 .thenCompose(done -> actedOn.apply(done.index()))
                 .thenApply(acted -> null);
-    }
-
-    /** Metadata that keeps no such configs refuses the command, and has nothing to take away. */
-    private static boolean onlyTakesAway(SetConfigs command) {
-        return command.edits().stream().allMatch(ConfigEdit.Reset.class::isInstance);
     }
 
     private List<ConfigEdit> edits(ConfigOwner owner, List<ConfigChange> changes) {
@@ -179,19 +169,6 @@ public final class StoredConfigs implements ConfigService {
                     ErrorCode.INVALID_CONFIG,
                     "%s is not a list: it can be set or deleted, not appended to or subtracted from"
                             .formatted(change.name()));
-        }
-        boolean isNew =
-                group
-                        ? OwnGroupConfigs.contains(name)
-                        : name.equals(ConfigOwner.CLUSTER_NAME)
-                                || Settings.named(name)
-                                        .filter(each -> each.is(Trait.STORED))
-                                        .isPresent();
-        if (isNew && log.image().level() < MetadataLevel.SAFEGUARDS) {
-            throw new MlogException(
-                    ErrorCode.INVALID_CONFIG,
-                    "%s needs metadata version %d: finish the upgrade of the cluster first"
-                            .formatted(name, MetadataLevel.SAFEGUARDS));
         }
         return new ConfigEdit.Put(
                 name, group ? value : brokers.checked(owner, change.name(), value));

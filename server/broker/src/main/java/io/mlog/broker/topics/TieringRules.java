@@ -14,10 +14,7 @@ import io.mlog.config.RemoteSettings;
 import io.mlog.config.SchemaSettings;
 import io.mlog.config.SettingValues;
 import io.mlog.config.TieringDefaults;
-import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
-import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
@@ -67,7 +64,7 @@ public final class TieringRules {
         }
         Map<String, String> configs = new HashMap<>(requested);
         Map<String, String> defaults = new HashMap<>(topicDefaults.get());
-        if (isTieredByDefault(topic, level) && !configs.containsKey(REMOTE_STORAGE_ENABLE)) {
+        if (isTieredByDefault(topic) && !configs.containsKey(REMOTE_STORAGE_ENABLE)) {
             configs.put(REMOTE_STORAGE_ENABLE, "true");
             // A client that does not know about tiering must be able to choose a short retention.
             LIMITS.forEach(limits -> defaults.remove(limits.local));
@@ -77,10 +74,9 @@ public final class TieringRules {
         return configs;
     }
 
-    private boolean isTieredByDefault(String topic, int level) {
+    private boolean isTieredByDefault(String topic) {
         SettingValues now = settings.get();
         return now.of(TieringDefaults.REMOTE_STORAGE_DEFAULT)
-                && level >= MetadataLevel.ALL_CONFIGS
                 && !InternalTopics.contains(topic)
                 && !topic.equals(now.of(SchemaSettings.SCHEMAS_TOPIC));
     }
@@ -93,25 +89,6 @@ public final class TieringRules {
     void check(String topic, Map<String, String> before, Map<String, String> after) {
         if (hasStore()) {
             new Change(topic, before, after, topicDefaults.get()).check();
-        }
-    }
-
-    /**
-     * Below metadata version 11, disabling deletes the remote log at once, and the next leader
-     * change could lose records. All releases must decide a command alike, so the broker rejects
-     * it.
-     *
-     * @throws MlogException INVALID_CONFIG
-     */
-    static void checkDisabling(MetadataImage image, TopicImage topic, Map<String, String> after) {
-        if (image.level() < MetadataLevel.SAFEGUARDS
-                && TopicConfigs.enablesTiering(topic.configs())
-                && !TopicConfigs.enablesTiering(after)
-                && image.remote().of(topic.id()).keySet().stream()
-                        .anyMatch(index -> image.remote().mayServeReplicas(topic, index, after))) {
-            throw Change.invalid(
-                    "at metadata version %d, disabling remote.storage.enable can lose records that only some replicas of topic '%s' have: run 'mlog cluster finish-upgrade' first, or set remote.log.copy.disable=true to stop uploads"
-                            .formatted(image.level(), topic.name()));
         }
     }
 

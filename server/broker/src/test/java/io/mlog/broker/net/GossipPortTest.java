@@ -27,13 +27,14 @@ final class GossipPortTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSilentPeerOfAnEarlierReleaseReachesGossip(Sockets sockets) throws IOException {
+    void aPeerReachesGossipAndIsNoClientConnection(Sockets sockets) throws IOException {
         byte[] sent = new byte[300_000];
         new Random(1).nextBytes(sent);
         gossip.serveClients(true);
         try (Listener listener = bind(sockets);
-                Socket peer = connect(listener);
+                Socket peer = greeted(connect(listener));
                 Socket accepted = gossip.accept()) {
+            assertThat(accepted.getInputStream().read()).isEqualTo('m');
             accepted.getOutputStream().write('m');
             assertThat(peer.getInputStream().read()).isEqualTo('m');
 
@@ -49,7 +50,6 @@ final class GossipPortTest {
     @ParameterizedTest
     @EnumSource
     void aClientOfAStartingBrokerWaitsForTheDecision(Sockets sockets) throws IOException {
-        gossip.expectSilentPeers(() -> false);
         try (Listener listener = bind(sockets);
                 Socket client = connect(listener)) {
             client.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(UTF_8));
@@ -62,6 +62,11 @@ final class GossipPortTest {
             client.setSoTimeout(0);
             assertThat(client.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("HTTP!");
         }
+    }
+
+    private static Socket greeted(Socket socket) throws IOException {
+        socket.getOutputStream().write('m');
+        return socket;
     }
 
     private static void writeAndEnd(Socket socket, byte[] bytes) {

@@ -1,22 +1,14 @@
 package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BalanceGoal;
-import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.core.metadata.quorum.MetadataQuorum;
-import io.mlog.core.replication.IsrMember;
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.model.TopicPartition;
-import io.mlog.partitions.HostedPartitions;
 import io.mlog.services.memory.RegisteredBudgets;
 import java.util.List;
 import java.util.Map;
@@ -27,35 +19,6 @@ class BalancerAdmissionTest {
     private static final TopicId ID = new TopicId(1, 1);
 
     private final InMemoryMetadataLog log = new InMemoryMetadataLog(image -> {});
-
-    @Test
-    void anUnpinNeverEntersALogThatOlderBrokersRead() {
-        submit(new MetadataCommand.CreateCluster("c", MetadataLevel.BALANCING - 1));
-        long before = log.image().commandCount();
-        HostedPartitions hosted = new HostedPartitions();
-        IsrMember self = new IsrMember(1, 1);
-        try (Reconciler reconciler =
-                new Reconciler(
-                        self,
-                        hosted,
-                        Unused.service(PartitionStore.class),
-                        new LogReports(self, log, new ManualTimer()),
-                        image -> {},
-                        Runnable::run,
-                        bug -> {})) {
-            MetadataPlacement placement =
-                    new MetadataPlacement(
-                            log,
-                            Unused.service(MetadataQuorum.class),
-                            reconciler,
-                            new DamagedLeads(self, log, hosted, new ManualTimer()),
-                            Runnable::run);
-
-            assertThatThrownBy(() -> placement.unpin(List.of(new TopicPartition("t", 0))).join())
-                    .hasMessageContaining("needs metadata version 9");
-        }
-        assertThat(log.image().commandCount()).isEqualTo(before);
-    }
 
     @Test
     void aBrokerWithoutFreeMemoryMayGiveAReplicaButNotReceiveOne() {

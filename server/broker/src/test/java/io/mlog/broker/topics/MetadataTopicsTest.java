@@ -6,8 +6,6 @@ import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.IsrMember;
@@ -132,37 +130,6 @@ class MetadataTopicsTest {
         assertThat(created.partitions().getFirst().replicas()).hasSize(2);
     }
 
-    @Test
-    void aHeldVersionRejectsDisablingTheTieringOfAReplicatedTopic() {
-        log.submit(new MetadataCommand.CreateCluster("c", MetadataLevel.TIERED_STORAGE));
-        takeIntoService(1, MetadataLevel.told("0", ""));
-        takeIntoService(2, MetadataLevel.told("0", ""));
-        TopicIdPartition id = new TopicIdPartition(new TopicId(1, 1), 0);
-        log.submit(
-                new MetadataCommand.CreateTopic(
-                        "orders",
-                        id.topicId(),
-                        1,
-                        2,
-                        List.of(),
-                        Map.of("remote.storage.enable", "true")));
-        RemoteLog remote =
-                new RemoteLog(
-                        0, 9, 0, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE);
-        log.submit(
-                new MetadataCommand.CommitRemote(
-                        List.of(new MetadataCommand.RemoteChange.Uploaded(id, remote))));
-        Map<String, String> disabled = Map.of("remote.log.delete.on.disable", "true");
-        MetadataTopics topics = topics(Runnable::run);
-
-        assertThat(refusal(topics.replaceConfigs("orders", disabled, false)).reason())
-                .contains("finish-upgrade");
-
-        log.submit(new MetadataCommand.RaiseLevel(MetadataLevel.SAFEGUARDS));
-        topics.replaceConfigs("orders", disabled, false).join();
-        assertThat(log.image().remote().of(id)).isEqualTo(remote);
-    }
-
     private void takeIntoService(int id) {
         takeIntoService(id, "0.1");
     }
@@ -216,7 +183,7 @@ class MetadataTopicsTest {
         }
 
         @Override
-        public List<Opened> open(List<ImageDelta.Replica> replicas, int metadataVersion) {
+        public List<Opened> open(List<ImageDelta.Replica> replicas) {
             return Collections.nCopies(
                     replicas.size(),
                     () -> {

@@ -51,10 +51,10 @@ class ProducerIdsTest {
     @Test
     void anUpgradedClusterKeepsItsRangeUntilALinkDiscardsTheReservedBlocks() {
         log.submit(new MetadataCommand.CreateCluster("c", MetadataLevel.LINKS - 1)).join();
+        log.submit(new MetadataCommand.AllocateProducerIds(1000, false)).join();
+        log.submit(new MetadataCommand.RaiseLevel(MetadataLevel.OLDEST)).join();
         ProducerIds ids = new ProducerIds(log);
-        assertThat(ids.next().join().producerId()).isZero();
-        log.submit(new MetadataCommand.RaiseLevel(MetadataLevel.LINKS)).join();
-        assertThat(firstId(log)).isEqualTo(1000);
+        assertThat(ids.next().join().producerId()).isEqualTo(1000);
         assertThat(ProducerIdRange.usesSharedIds(log.image())).isTrue();
 
         log.submit(new MetadataCommand.ChangeLink(new LinkStep.Create(LinkAdmissionTest.LINK)))

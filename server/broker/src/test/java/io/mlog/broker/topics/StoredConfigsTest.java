@@ -47,7 +47,7 @@ class StoredConfigsTest {
     /** Another broker may have set it a moment ago. */
     @Test
     void takingAwayIsLeftToTheMetadata() {
-        StoredConfigs configs = configs(MetadataLevel.CONFIGS_OF_OTHERS);
+        StoredConfigs configs = configs();
         reset(configs, ConfigOwner.ALL_BROKERS, "log.retention.ms", false);
         reset(configs, BILLING, "consumer.session.timeout.ms", false);
         assertThat(configs.change(Caller.UNRESTRICTED, BILLING, List.of(), true, false))
@@ -69,7 +69,7 @@ class StoredConfigsTest {
     void replacingAllDynamicConfigsKeepsAForeignHistory() {
         ConfigOwner all = ConfigOwner.ALL_BROKERS;
         stored.put(all, Map.of(ConfigOwner.STORE_CONTESTED, "c"));
-        StoredConfigs configs = configs(MetadataLevel.TIERED_STORAGE);
+        StoredConfigs configs = configs();
 
         assertThat(configs.change(Caller.UNRESTRICTED, all, List.of(), true, false)).isCompleted();
 
@@ -77,35 +77,10 @@ class StoredConfigsTest {
         assertThat(submitted).containsExactly(new SetConfigs(all, true, List.of(kept)));
     }
 
-    /** {@code kafka-reassign-partitions --verify} takes away limits that were never set. */
-    @Test
-    void takingAwaySucceedsWhereTheMetadataKeepsNone() {
-        StoredConfigs configs = configs(MetadataLevel.CONFIGS_OF_OTHERS - 1);
-        reset(configs, ConfigOwner.broker(1), "leader.replication.throttled.rate", false);
-        reset(configs, BILLING, "consumer.session.timeout.ms", true);
-        assertThat(submitted).isEmpty();
-    }
-
-    @Test
-    void aChangeNeverEntersALogThatOlderBrokersRead() {
-        StoredConfigs configs = configs(MetadataLevel.CONFIGS_OF_OTHERS - 1);
-        ConfigChange change = new ConfigChange("retention-ms", Operation.SET, "1000");
-
-        assertThat(
-                        configs.change(
-                                Caller.UNRESTRICTED,
-                                ConfigOwner.ALL_BROKERS,
-                                List.of(change),
-                                false,
-                                false))
-                .isCompletedExceptionally();
-        assertThat(submitted).isEmpty();
-    }
-
     @Test
     void eachDeadLetterConfigNeedsReadOnTheGroupsTopicsAndWriteOnTheTarget() {
         stored.put(BILLING, Map.of(TOPIC, "dlq.a"));
-        StoredConfigs configs = configs(MetadataLevel.SAFEGUARDS);
+        StoredConfigs configs = configs();
 
         assertThatThrownBy(() -> set(configs, ann("READ jobs"), TOPIC, "dlq.b"))
                 .hasMessageEndingWith("mlog acl add --user ann --operation WRITE --topic dlq.b");
@@ -127,7 +102,7 @@ class StoredConfigsTest {
     @Test
     void onlySettingItsConfigChangesAnAuthor() {
         stored.put(BILLING, Map.of(TOPIC, "dlq.a", authorEntry(TOPIC), " User:ann"));
-        StoredConfigs configs = configs(MetadataLevel.SAFEGUARDS);
+        StoredConfigs configs = configs();
         var deletion = new ConfigChange(authorEntry(TOPIC), Operation.DELETE, null);
 
         assertThat(configs.describe(BILLING)).asString().doesNotContain("User:ann");
@@ -144,7 +119,7 @@ class StoredConfigsTest {
         stored.put(BILLING, Map.of(TOPIC, "dlq.a", authorEntry(TOPIC), " User:bob", COPY, "true"));
         var same = new ConfigChange(TOPIC, Operation.SET, "dlq.a");
 
-        configs(MetadataLevel.SAFEGUARDS).change(ann(), BILLING, List.of(same), true, false).join();
+        configs().change(ann(), BILLING, List.of(same), true, false).join();
 
         assertThat(submitted)
                 .containsExactly(
@@ -157,19 +132,7 @@ class StoredConfigsTest {
     }
 
     @Test
-    void anOlderVersionStoresNoAuthorSoCopyingNeedsReadOnAllTopics() {
-        StoredConfigs configs = configs(MetadataLevel.SAFEGUARDS - 1);
-
-        assertThat(set(configs, ann("READ jobs", "WRITE dlq.a"), TOPIC, "dlq.a"))
-                .containsExactly(new ConfigEdit.Put(TOPIC, "dlq.a"));
-        assertThatThrownBy(() -> set(configs, ann("READ jobs"), COPY, "true"))
-                .hasMessageContainingAll("metadata version 11", "READ --topic '*'");
-        assertThat(set(configs, ann("READ jobs", "READ *"), COPY, "true"))
-                .containsExactly(new ConfigEdit.Put(COPY, "true"));
-    }
-
-    @Test
-    void aUserWithGroupsSetsNoDeadLetterConfigWhileTheGroupsCannotBeStored() {
+    void theGroupsOfTheAuthorAreStored() {
         Caller inGroup =
                 new FakeCaller(
                         "User:ann",
@@ -177,10 +140,7 @@ class StoredConfigsTest {
                         new ArrayList<>(),
                         List.of("Group:eng"));
 
-        assertThatThrownBy(() -> set(configs(MetadataLevel.SAFEGUARDS), inGroup, TOPIC, "dlq.a"))
-                .hasMessageContaining("metadata version 12");
-        assertThat(set(configs(MetadataLevel.GROUPS_AND_ROLES), inGroup, TOPIC, "dlq.a").toString())
-                .contains("eng");
+        assertThat(set(configs(), inGroup, TOPIC, "dlq.a").toString()).contains("eng");
     }
 
     private static Caller ann(String... grants) {
@@ -207,12 +167,12 @@ class StoredConfigsTest {
                 .isCompleted();
     }
 
-    private StoredConfigs configs(int level) {
+    private StoredConfigs configs() {
         MetadataImage image =
                 new MetadataImage(
                         1,
                         1,
-                        level,
+                        MetadataLevel.OLDEST,
                         "c",
                         Map.of(),
                         Map.of(),

@@ -148,7 +148,6 @@ final class TieringRulesTest {
         assertThat(create(rules, InternalTopics.CONSUMER_OFFSETS)).isEmpty();
         assertThat(create(rules, "_schemas")).isEmpty();
         assertThat(create(rules(STORE), "t")).isEmpty();
-        assertThat(rules.ofNewTopic("t", Map.of(), MetadataLevel.ALL_CONFIGS - 1)).isEmpty();
     }
 
     @Test

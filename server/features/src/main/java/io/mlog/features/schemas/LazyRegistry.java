@@ -3,7 +3,6 @@ package io.mlog.features.schemas;
 import io.mlog.config.SchemaSettings;
 import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.features.FeatureContext;
@@ -69,13 +68,11 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
     @Override
     public void acted(MetadataImage image) {
         boolean leads =
-                image.level() >= MetadataLevel.SAFEGUARDS
-                        && SchemaSettings.topicInUse(broker.config().settings())
-                                .flatMap(image::topic)
-                                .filter(topic ->
-                                        topic.partitions().getFirst().leader()
-                                                == broker.self().brokerId())
-                                .isPresent();
+                SchemaSettings.topicInUse(broker.config().settings())
+                        .flatMap(image::topic)
+                        .filter(topic ->
+                                topic.partitions().getFirst().leader() == broker.self().brokerId())
+                        .isPresent();
         if (!leading.getAndSet(leads) && leads) {
             load();
         }

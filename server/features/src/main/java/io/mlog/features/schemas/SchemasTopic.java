@@ -8,7 +8,6 @@ import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.LinkedTopic;
 import io.mlog.core.metadata.image.LinksImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.TopicConfigs;
@@ -217,9 +216,6 @@ final class SchemasTopic implements RegistryLog {
     }
 
     private CompletableFuture<Void> submit(MetadataCommand command) {
-        if (broker.log().image().level() < MetadataLevel.SAFEGUARDS) {
-            return CompletableFuture.completedFuture(null);
-        }
         return broker.log()
                 .submit(command)
                 .thenAccept(result -> {
@@ -236,11 +232,6 @@ final class SchemasTopic implements RegistryLog {
                 && image.links().isWritable(topicId())
                 && broker.config().settings().of(SchemaSettings.SCHEMA_REGISTRY)
                         == SchemaSettings.Mode.AUTO;
-    }
-
-    @Override
-    public boolean allowsLegacyBrokers() {
-        return broker.log().image().level() < MetadataLevel.SAFEGUARDS;
     }
 
     @Override

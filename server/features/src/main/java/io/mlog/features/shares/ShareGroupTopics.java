@@ -1,7 +1,6 @@
 package io.mlog.features.shares;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.client.Lane;
 import io.mlog.features.client.Route;
@@ -25,8 +24,7 @@ public record ShareGroupTopics(FeatureContext broker, GroupService groups) {
     /** The topics in which the group has state; none for a group that does not exist. */
     public CompletableFuture<Set<String>> of(String group) {
         MetadataImage image = broker.log().image();
-        if (image.level() < MetadataLevel.SHARE_GROUPS
-                || image.topic(InternalTopics.CONSUMER_OFFSETS).isEmpty()) {
+        if (image.topic(InternalTopics.CONSUMER_OFFSETS).isEmpty()) {
             return CompletableFuture.completedFuture(Set.of());
         }
         return RETRY.run(

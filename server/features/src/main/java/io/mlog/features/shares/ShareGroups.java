@@ -2,7 +2,6 @@ package io.mlog.features.shares;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.groups.embed.DeferredShareStorage;
 import io.mlog.groups.embed.ShareStorage;
@@ -14,7 +13,6 @@ import io.mlog.services.metrics.Samples;
 import io.mlog.services.security.DeadLetterAccess;
 import io.mlog.services.shares.ShareService;
 import io.mlog.shares.delivery.MissedRecords;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,20 +48,10 @@ public final class ShareGroups implements Feature, ShareService.Source {
     /** What the group coordinator needs. This starts nothing. */
     public ShareStorage storage() {
         return new DeferredShareStorage(
-                this::unavailable,
                 () -> started().shares(),
                 (caller, group, topic) ->
                         DeadLetterAccess.denialOfNewTopic(
                                 caller, DeadLetterConfigs.of(broker.log().image(), group), topic));
-    }
-
-    private Optional<String> unavailable() {
-        int level = broker.log().image().level();
-        return level >= MetadataLevel.SHARE_GROUPS
-                ? Optional.empty()
-                : Optional.of(
-                        "share groups need metadata version %d, but the cluster is at version %d: upgrade all brokers"
-                                .formatted(MetadataLevel.SHARE_GROUPS, level));
     }
 
     private RunningShares started() {
@@ -72,10 +60,6 @@ public final class ShareGroups implements Feature, ShareService.Source {
     }
 
     private synchronized RunningShares start() {
-        Optional<String> reason = unavailable();
-        if (reason.isPresent()) {
-            throw new MlogException(ErrorCode.UNSUPPORTED_VERSION, reason.get());
-        }
         if (!serving) {
             throw new MlogException(ErrorCode.NOT_READY, "the broker is starting or stopping");
         }

@@ -8,7 +8,6 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -300,22 +299,12 @@ public final class Undeletions implements Feature, UndeleteService, KeptData {
                 .thenCompose(_ -> {
                     try {
                         return CompletableFuture.supplyAsync(
-                                () -> work.apply(requireVersion(log.image())), executor);
+                                () -> work.apply(log.image()), executor);
                     } catch (RejectedExecutionException full) {
                         throw new MlogException(
                                 ErrorCode.NOT_READY,
                                 "too many requests about deleted topics are waiting; retry later");
                     }
                 });
-    }
-
-    private static MetadataImage requireVersion(MetadataImage image) {
-        if (image.level() < MetadataLevel.KEPT_TOPICS) {
-            throw new MlogException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "deletions are final, because keeping them needs metadata version %d and the cluster is at version %d: upgrade every broker, and run 'mlog cluster finish-upgrade' if the version is held"
-                            .formatted(MetadataLevel.KEPT_TOPICS, image.level()));
-        }
-        return image;
     }
 }

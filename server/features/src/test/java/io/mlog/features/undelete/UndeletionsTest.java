@@ -352,16 +352,6 @@ class UndeletionsTest {
                         "orders", Optional.empty(), Optional.empty(), accepted, dryRun, true));
     }
 
-    @Test
-    void anOlderMetadataVersionIsExplained() {
-        cluster = new KeepingCluster(MetadataLevel.KEPT_TOPICS - 1);
-        TopicId id = cluster.deleted("orders", 1);
-
-        assertFails(ErrorCode.UNSUPPORTED_VERSION, "are final", () -> list(Optional.empty()));
-        assertFails(ErrorCode.UNSUPPORTED_VERSION, "finish-upgrade", () -> plan("orders"));
-        assertFails(ErrorCode.UNSUPPORTED_VERSION, "are final", () -> discard("orders", id, true));
-    }
-
     private ListDeletedTopics.Response list(Optional<TopicId> after) {
         return Brokers.await(
                 cluster.service.list(

@@ -1,7 +1,5 @@
 package io.mlog.groups.coordinator;
 
-import io.mlog.groups.embed.ShareStorage;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.groups.GroupCaller;
@@ -36,19 +34,16 @@ final class JsonShares {
     private static final short VERSION = 1;
     private static final short OFFSETS_VERSION = 0;
 
-    private final ShareStorage storage;
     private final ShareHeartbeats heartbeats;
     private final GroupAdmission admission;
     private final ShareStates states;
     private final ShareOffsets offsets;
 
     JsonShares(
-            ShareStorage storage,
             ShareHeartbeats heartbeats,
             GroupAdmission admission,
             ShareStates states,
             ShareOffsets offsets) {
-        this.storage = storage;
         this.heartbeats = heartbeats;
         this.admission = admission;
         this.states = states;
@@ -168,11 +163,6 @@ final class JsonShares {
     }
 
     private <R> CompletableFuture<R> ask(String group, Supplier<CompletableFuture<R>> request) {
-        Optional<String> unavailable = storage.unavailable();
-        if (unavailable.isPresent()) {
-            return CompletableFuture.failedFuture(
-                    new MlogException(ErrorCode.UNSUPPORTED_VERSION, unavailable.get()));
-        }
         return Futures.asked(request)
                 .exceptionally(failure -> {
                     throw MlogException.causeOf(failure) instanceof MlogException own

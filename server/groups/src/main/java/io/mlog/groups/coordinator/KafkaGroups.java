@@ -133,8 +133,8 @@ public final class KafkaGroups implements GroupCoordination {
                         described,
                         deletions,
                         new StreamsHeartbeats(requests, journal, creation, time::hiResClockMs),
-                        new ShareAnswers(storage, members, described, startOffsets));
-        shares = new JsonShares(storage, members, admission, states, startOffsets);
+                        new ShareAnswers(members, described, startOffsets));
+        shares = new JsonShares(members, admission, states, startOffsets);
         markers = new TransactionalOffsets(service, admission);
         commits =
                 new JsonCommits(

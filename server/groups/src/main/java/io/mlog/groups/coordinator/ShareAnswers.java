@@ -1,11 +1,8 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.groups.api.ParsedRequest;
-import io.mlog.groups.embed.ShareStorage;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
@@ -14,17 +11,14 @@ import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 
 /** The responses to Kafka's requests about share groups. Any thread; no state. */
 final class ShareAnswers {
-    private final ShareStorage storage;
     private final ShareHeartbeats heartbeats;
     private final Descriptions descriptions;
     private final ShareOffsets offsets;
 
     ShareAnswers(
-            ShareStorage storage,
             ShareHeartbeats heartbeats,
             Descriptions descriptions,
             ShareOffsets offsets) {
-        this.storage = storage;
         this.heartbeats = heartbeats;
         this.descriptions = descriptions;
         this.offsets = offsets;
@@ -32,11 +26,6 @@ final class ShareAnswers {
 
     CompletableFuture<? extends ApiMessage> answer(
             ParsedRequest request, CallerContext caller, TopicDirectory topics) {
-        Optional<String> unavailable = storage.unavailable();
-        if (unavailable.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    request.refusal(Errors.UNSUPPORTED_VERSION, unavailable.get()));
-        }
         return switch (request.message()) {
             case ShareGroupHeartbeatRequest r -> heartbeats.answer(r.data(), caller, topics);
             case ShareGroupDescribeRequest r -> descriptions.share(r.data(), caller);

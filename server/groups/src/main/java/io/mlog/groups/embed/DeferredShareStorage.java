@@ -12,13 +12,9 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
 /**
  * Lets a broker start its group coordinator without starting share groups.
  *
- * @param reason see {@link #unavailable}
  * @param started starts share groups on its first call
  */
-public record DeferredShareStorage(
-        Supplier<Optional<String>> reason,
-        Supplier<? extends ShareStorage> started,
-        Admission admission)
+public record DeferredShareStorage(Supplier<? extends ShareStorage> started, Admission admission)
         implements ShareStorage {
     /** See {@link ShareStorage#denialOfNewTopic}. */
     public interface Admission {
@@ -28,11 +24,6 @@ public record DeferredShareStorage(
     @Override
     public Optional<String> denialOfNewTopic(Caller caller, String group, String topic) {
         return admission.denial(caller, group, topic);
-    }
-
-    @Override
-    public Optional<String> unavailable() {
-        return reason.get();
     }
 
     @Override

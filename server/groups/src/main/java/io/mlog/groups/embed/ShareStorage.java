@@ -14,8 +14,6 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
  * coordinator makes it only for a share group.
  */
 public interface ShareStorage {
-    /** Why share groups cannot be used in this cluster yet; empty if they can. Starts nothing. */
-    Optional<String> unavailable();
 
     /** Why the caller may not add the topic to the group; empty if allowed. Starts nothing. */
     default Optional<String> denialOfNewTopic(Caller caller, String group, String topic) {

@@ -10,7 +10,6 @@ import io.mlog.services.groups.GroupApi;
 import io.mlog.services.groups.GroupRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -95,27 +94,6 @@ final class EveryVersionTest {
                                         response(kind.api)));
                 assertThat(errors(answer)).as("%s", kind).doesNotContain(Errors.NOT_COORDINATOR);
             });
-        }
-    }
-
-    @Test
-    void shareRequestsAreRejectedWithTheReasonWhileShareGroupsAreUnavailable() {
-        try (GroupsBroker broker = GroupsBroker.leading()) {
-            broker.shares.unavailable = Optional.of("finish the upgrade first");
-            for (Kind kind : kinds().filter(each -> each.api.name().contains("SHARE")).toList()) {
-                ApiMessage answer =
-                        GroupsBroker.await(
-                                broker.ask(
-                                        ApiKeys.forId(kind.api.key()),
-                                        kind.version,
-                                        request(kind),
-                                        response(kind.api)));
-                assertThat(errors(answer)).as("%s", kind).containsOnly(Errors.UNSUPPORTED_VERSION);
-                assertThat(answer.toString()).contains("finish the upgrade first");
-            }
-            assertThatThrownBy(() -> GroupsBroker.await(broker.groups.shareOffsets(GROUP)))
-                    .hasMessage("finish the upgrade first");
-            assertThat(broker.shares.starts).hasValue(0);
         }
     }
 

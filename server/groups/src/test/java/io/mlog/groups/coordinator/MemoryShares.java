@@ -4,7 +4,6 @@ import io.mlog.groups.embed.ShareStorage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +42,6 @@ final class MemoryShares extends NoOpStatePersister
     final AtomicInteger initializations = new AtomicInteger();
     final AtomicInteger errors = new AtomicInteger();
     final Set<Uuid> deletedTopics = ConcurrentHashMap.newKeySet();
-    volatile Optional<String> unavailable = Optional.empty();
 
     /** The error of every partition. */
     volatile Errors error = Errors.NONE;
@@ -71,11 +69,6 @@ final class MemoryShares extends NoOpStatePersister
     /** Members have consumed every partition up to that offset. */
     void consumeTo(long offset) {
         states.replaceAll((_, state) -> new State(state.epoch, offset));
-    }
-
-    @Override
-    public Optional<String> unavailable() {
-        return unavailable;
     }
 
     @Override

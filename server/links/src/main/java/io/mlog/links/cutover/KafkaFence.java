@@ -5,7 +5,6 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.LinkedTopic.Fence;
 import io.mlog.core.metadata.image.LinkedTopic.FenceMethod;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.links.source.Source;
 import io.mlog.links.source.SourcePermissions;
 import io.mlog.links.source.Sources;
@@ -92,7 +91,6 @@ final class KafkaFence implements Fencing {
         Set<ResourcePattern> patterns =
                 acls.stream().map(AclBinding::pattern).collect(Collectors.toSet());
         Set<String> unalterable = Set.copyOf(access.lacking(AclOperation.ALTER_CONFIGS, topics));
-        boolean mayRecordBoth = log.image().level() >= MetadataLevel.DOUBLE_FENCES;
         Map<String, Fence> fences = new HashMap<>();
         List<String> denied = new ArrayList<>();
         for (String topic : topics) {
@@ -100,7 +98,7 @@ final class KafkaFence implements Fencing {
             boolean hasDenial = acls.contains(denial(topic));
             boolean addsAcl = !hasDenial && patterns.stream().anyMatch(applies::matches);
             Optional<String> limit = limits.getOrDefault(topic, Optional.empty());
-            if (!unalterable.contains(topic) && (mayRecordBoth || !addsAcl)) {
+            if (!unalterable.contains(topic)) {
                 fences.put(
                         topic,
                         new Fence(

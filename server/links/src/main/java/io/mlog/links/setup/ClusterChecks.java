@@ -84,11 +84,7 @@ record ClusterChecks(FeatureContext context, Source source, ReportDraft report) 
         report.optionally("the features in use", () -> checkBrokerConfigs(hasAcls));
         report.optionally(
                 "the ACLs and quotas",
-                () ->
-                        report.warnings()
-                                .addAll(
-                                        AccessSync.notCopied(
-                                                source, context.log().image().level())));
+                () -> report.warnings().addAll(AccessSync.notCopied(source)));
 
         if (ProducerIdRange.usesSharedIds(context.log().image())) {
             report.warnings()

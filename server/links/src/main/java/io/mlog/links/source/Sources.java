@@ -3,7 +3,6 @@ package io.mlog.links.source;
 import io.mlog.config.IdentitySettings;
 import io.mlog.config.Secret;
 import io.mlog.core.metadata.image.Link;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -95,13 +94,6 @@ public final class Sources implements AutoCloseable {
                                 ErrorCode.INVALID_CONFIG,
                                 "links may not use the token endpoint %s: add it to the setting link-token-endpoints on every broker"
                                         .formatted(Redaction.ofUrl(url)));
-                    }
-                    int level = context.log().image().level();
-                    if (level < MetadataLevel.OAUTH_LINKS) {
-                        throw new MlogException(
-                                ErrorCode.UNSUPPORTED_VERSION,
-                                "a link with OAuth needs metadata version %d, but the cluster is at metadata version %d: upgrade every broker"
-                                        .formatted(MetadataLevel.OAUTH_LINKS, level));
                     }
                 });
         return new Source(name, addresses, clusterId, properties, context.memory());

@@ -38,9 +38,9 @@ public final class AccessSync implements LinkTask {
     }
 
     /** Sentences about the source's ACLs and quotas that would not be copied. Blocks. */
-    public static List<String> notCopied(Source source, int metadataVersion) {
+    public static List<String> notCopied(Source source) {
         // The check of the link has its own warning about groups.
-        SourceAccess access = new SourceAccess(source, metadataVersion, true);
+        SourceAccess access = new SourceAccess(source, true);
         access.acls();
         access.quotas();
         return access.unsupported();
@@ -64,7 +64,6 @@ public final class AccessSync implements LinkTask {
         SourceAccess access =
                 new SourceAccess(
                         source,
-                        before.level(),
                         context.config()
                                 .security()
                                 .oauth()

@@ -2,7 +2,6 @@ package io.mlog.links.sync;
 
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.kafka.security.KafkaAcls;
 import io.mlog.links.source.Source;
 import io.mlog.model.Acl;
@@ -32,13 +31,11 @@ import org.apache.kafka.common.requests.CreateAclsRequest;
 /** Reads the ACLs and quotas of a source once. One thread; blocks. */
 final class SourceAccess {
     private final Source source;
-    private final int metadataVersion;
     private final boolean usersHaveGroups;
     private final Set<String> unsupported = new TreeSet<>();
     private boolean omitsDenial;
 
-    SourceAccess(Source source, int metadataVersion, boolean usersHaveGroups) {
-        this.metadataVersion = metadataVersion;
+    SourceAccess(Source source, boolean usersHaveGroups) {
         this.usersHaveGroups = usersHaveGroups;
         this.source = source;
     }
@@ -81,16 +78,11 @@ final class SourceAccess {
         }
     }
 
-    private void requireCopyable(String principal) {
+    private static void requireCopyable(String principal) {
         if (principal.matches("(?s)(Redpanda)?Role:.*")) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
                     "Kafka's protocol cannot list the members of a role");
-        }
-        if (Principals.isGroup(principal) && metadataVersion < MetadataLevel.GROUPS_AND_ROLES) {
-            throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
-                    "groups need metadata version " + MetadataLevel.GROUPS_AND_ROLES);
         }
     }
 

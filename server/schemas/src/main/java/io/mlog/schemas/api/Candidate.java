@@ -87,11 +87,6 @@ final class Candidate {
     SchemaText canonical() {
         SchemaText stored =
                 given.withText(normalize ? parsed().normalized() : parsed().canonical());
-        if (scope.cluster().allowsLegacyBrokers() && parsed().newSyntax().isPresent()) {
-            // Older brokers accept a group that has options, and store it without them.
-            stored =
-                    given.withText(normalize ? parsed().normalizedIdentity() : parsed().identity());
-        }
         if (!stored.text().equals(given.text())) {
             scope.parsed().ofNew(subject.context(), stored);
         }

@@ -11,8 +11,7 @@ import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.UserParts;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
 /**
  * Decides whether the registry may grow. Above each limit, authenticated users share a reserve; see
@@ -30,28 +29,26 @@ public final class Capacity {
     private final UserParts contextParts = new UserParts();
     private final RegistryState state;
     private final MemoryBudget memory;
-    private final BooleanSupplier allowsLegacyBrokers;
-    private volatile Footprint used = Footprint.NONE;
+    private volatile long used;
 
-    public Capacity(RegistryState state, MemoryBudget memory, BooleanSupplier allowsLegacyBrokers) {
+    public Capacity(RegistryState state, MemoryBudget memory) {
         this.state = state;
         this.memory = memory;
-        this.allowsLegacyBrokers = allowsLegacyBrokers;
     }
 
     /** Must be called after records were applied to the state. */
     public void stateChanged() {
-        used = state.footprint();
+        used = state.heapBytes();
     }
 
     /** Any thread. */
     public long indexBytes() {
-        return used.indexBytes();
+        return used;
     }
 
     /** 1 at the limit. Any thread. */
     public double fullness() {
-        return (double) counted(used) / limitBytes();
+        return (double) used / limitBytes();
     }
 
     /** Throws unless the user may add the version. Returns what must run once it is stored. */
@@ -73,41 +70,31 @@ public final class Capacity {
 
     /** The same for a config or a mode. */
     Runnable admitSetting(String principal, LogKey key, String json) {
-        Supplier<Footprint> present =
+        LongSupplier present =
                 () ->
                         state.setting(key)
                                 .map(stored -> Footprint.ofSetting(key.subject(), stored))
-                                .orElse(Footprint.NONE);
+                                .orElse(0L);
         return admit(
                 principal,
                 "the setting",
                 key,
-                Footprint.ofSetting(key.subject(), json).minus(present.get()),
+                Footprint.ofSetting(key.subject(), json) - present.getAsLong(),
                 present);
     }
 
     private Runnable admit(
-            String principal,
-            String what,
-            Object item,
-            Footprint growth,
-            Supplier<Footprint> remainder) {
+            String principal, String what, Object item, long bytes, LongSupplier remainder) {
         long limit = limitBytes();
-        long bytes = counted(growth);
-        long free = limit - counted(used);
+        long free = limit - used;
         if (state.isPartial()
                 || (bytes > free
                         && !byteParts.admits(principal, bytes, free + limit / RESERVE_DIVISOR))) {
-            throw rejection(
-                    principal,
-                    MemoryBudget.rejection(MemoryKind.SCHEMAS, what, limit)
-                            + (allowsLegacyBrokers.getAsBoolean()
-                                    ? "; the texts of schemas count until the cluster is at metadata version 11"
-                                    : ""));
+            throw rejection(principal, MemoryBudget.rejection(MemoryKind.SCHEMAS, what, limit));
         }
         return bytes <= free
                 ? byteParts::dropClaims
-                : () -> byteParts.claim(principal, item, bytes, () -> counted(remainder.get()));
+                : () -> byteParts.claim(principal, item, bytes, remainder);
     }
 
     private Runnable admitContext(String principal, String context) {
@@ -135,15 +122,7 @@ public final class Capacity {
         return new RegistryException(Code.TOO_LARGE, UserParts.rejection(principal, message));
     }
 
-    private long counted(Footprint footprint) {
-        return allowsLegacyBrokers.getAsBoolean()
-                ? footprint.legacyBytes()
-                : footprint.indexBytes();
-    }
-
-    /** Legacy brokers need half of the share for parsed schemas. */
     private long limitBytes() {
-        return memory.admissionBytes(MemoryKind.SCHEMAS)
-                / (allowsLegacyBrokers.getAsBoolean() ? 2 : 1);
+        return memory.admissionBytes(MemoryKind.SCHEMAS);
     }
 }

@@ -87,7 +87,7 @@ final class Deletion {
                     LogRecords.version(
                             LogKey.of(subject, version.number()),
                             version.schema().id(),
-                            scope.guidOf(version.schema()),
+                            version.schema().guids().primary(),
                             scope.parsed().text(version.schema()),
                             true));
         }

@@ -125,9 +125,7 @@ final class Registration {
         requireValidatable();
         new CompatibilityCheck(scope, subject, complete).require();
         Optional<StoredSchema> known = complete.known(canonical);
-        if (known.isEmpty()) {
-            requireReadableByAllBrokers(canonical);
-        }
+        if (known.isEmpty()) {}
         return known.isPresent()
                 ? change("register", version, known.get())
                 : change(
@@ -174,19 +172,6 @@ final class Registration {
         return taken ? content.legacyGuid() : guid;
     }
 
-    private void requireReadableByAllBrokers(SchemaText text) {
-        if (!scope.cluster().allowsLegacyBrokers() || candidate.parsed().newSyntax().isEmpty()) {
-            return;
-        }
-        Optional<String> syntax = scope.parsed().ofNew(subject.context(), text).newSyntax();
-        if (syntax.isPresent()) {
-            throw new RegistryException(
-                    Code.INVALID_SCHEMA,
-                    "the schema uses %s, which requires metadata version 11: upgrade all brokers, and run 'mlog cluster finish-upgrade'"
-                            .formatted(syntax.get()));
-        }
-    }
-
     private void requireValidatable() {
         Optional<String> obstacle = candidate.parsed().validationObstacle();
         Optional<String> topic =
@@ -222,7 +207,6 @@ final class Registration {
         List<StoredSchema> holders = state.schemas(subject.context(), givenId);
         if (holders.isEmpty()) {
             SchemaText given = candidate.given();
-            requireReadableByAllBrokers(given);
             return change("import", version, givenId, given.guid(DataContract.read(body)), given);
         }
         if (!candidate.isSameAs(holders.getFirst())) {
@@ -267,7 +251,11 @@ final class Registration {
                         response(version, schema, content),
                         List.of(
                                 LogRecords.version(
-                                        key, schema.id(), scope.guidOf(schema), content, false)),
+                                        key,
+                                        schema.id(),
+                                        schema.guids().primary(),
+                                        content,
+                                        false)),
                         "%s version %d with ID %d".formatted(verb, version, schema.id()),
                         subject)
                 .using(schema.context(), schema.id())
@@ -284,7 +272,7 @@ final class Registration {
                         .objectNode()
                         .put("id", schema.id())
                         .put("version", version)
-                        .put("guid", scope.guidOf(schema).toString());
+                        .put("guid", schema.guids().primary().toString());
         SchemaText given = candidate.given();
         return content.hasMetadataOrRules()
                 ? content.withReferences(given.references())

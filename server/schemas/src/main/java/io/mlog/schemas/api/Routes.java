@@ -88,7 +88,7 @@ public final class Routes {
     private final LongSupplier nowMs;
 
     /** What responses depend on in the cluster's metadata. */
-    public record Cluster(String id, boolean allowsLegacyBrokers, boolean separatesMapEntries) {}
+    public record Cluster(String id, boolean separatesMapEntries) {}
 
     private record Route(String method, List<String> path, Function<Scope, Outcome> action) {
         boolean matches(List<String> segments) {

@@ -67,7 +67,7 @@ record SchemaJson(Scope scope) {
 
     private ObjectNode fill(ObjectNode json, StoredSchema schema) {
         SchemaText content = scope.parsed().text(schema);
-        return content.writeProperties(json.put("guid", scope.guidOf(schema).toString()))
+        return content.writeProperties(json.put("guid", schema.guids().primary().toString()))
                 .put("schema", text(schema, content.text()));
     }
 

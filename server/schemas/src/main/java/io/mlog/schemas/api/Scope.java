@@ -5,12 +5,10 @@ import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
-import io.mlog.schemas.state.StoredSchema;
 import io.mlog.schemas.state.Subject;
 import io.mlog.schemas.state.Version;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -47,11 +45,6 @@ record Scope(
     /** Includes the IDs of schemas that the topic has lost. */
     int highestId(String context) {
         return Math.max(state.highestId(context), highestReserved.applyAsInt(context));
-    }
-
-    /** A GUID that every broker resolves, also after a rollback. */
-    UUID guidOf(StoredSchema schema) {
-        return cluster.allowsLegacyBrokers() ? schema.guids().legacy() : schema.guids().primary();
     }
 
     EffectiveSettings settingsOf(Subject subject) {

@@ -53,11 +53,6 @@ public interface RegistryLog {
     Optional<Bytes> valueAtLeader(long offset);
 
     /**
-     * Whether the metadata version still allows brokers that keep all texts in memory. Any thread.
-     */
-    boolean allowsLegacyBrokers();
-
-    /**
      * Whether an explicit Protobuf map entry may get another ID than its {@code map} field. Release
      * 0.2.0 stored both as a map, so an upgraded cluster cannot distinguish them. A read-only
      * registry cannot add an ID.

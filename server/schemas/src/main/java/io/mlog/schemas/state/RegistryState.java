@@ -54,7 +54,7 @@ public final class RegistryState {
     private final IdMarks marks = new IdMarks();
     private final Map<LogKey, String> settings = new TreeMap<>();
     private final Spellings spellings = new Spellings();
-    private Footprint footprint = Footprint.NONE;
+    private long footprint;
     private long removals;
     private @Nullable LeftOut leftOut;
     private long resumedOffset;
@@ -201,32 +201,23 @@ public final class RegistryState {
         return spellings.of(key);
     }
 
-    public Footprint footprint() {
-        return new Footprint(heapBytes(), footprint.legacyBytes());
-    }
-
-    /** What a new version adds to {@link #footprint}, apart from a new context. */
-    public Footprint growth(Subject subject, StoredSchema schema) {
-        return Footprint.ofVersion(subject)
-                .plus(versionsOf(subject).isEmpty() ? Footprint.ofSubject(subject) : Footprint.NONE)
-                .plus(schema.versions().isEmpty() ? schema.footprint() : Footprint.NONE);
+    /** What a new version adds to {@link #heapBytes}, apart from a new context. */
+    public long growth(Subject subject, StoredSchema schema) {
+        return Footprint.VERSION
+                + (versionsOf(subject).isEmpty() ? Footprint.ofSubject(subject) : 0)
+                + (schema.versions().isEmpty() ? schema.footprint() : 0);
     }
 
     /** What is still indexed of a version, its subject and its schema. */
-    public Footprint remainderOf(LogKey key, int id) {
+    public long remainderOf(LogKey key, int id) {
         Subject subject = key.subject();
-        return schemas(subject.context(), id).stream()
-                .map(StoredSchema::footprint)
-                .reduce(Footprint.NONE, Footprint::plus)
-                .plus(versionsOf(subject).isEmpty() ? Footprint.NONE : Footprint.ofSubject(subject))
-                .plus(
-                        version(subject, key.version()).isEmpty()
-                                ? Footprint.NONE
-                                : Footprint.ofVersion(subject));
+        return schemas(subject.context(), id).stream().mapToLong(StoredSchema::footprint).sum()
+                + (versionsOf(subject).isEmpty() ? 0 : Footprint.ofSubject(subject))
+                + (version(subject, key.version()).isEmpty() ? 0 : Footprint.VERSION);
     }
 
     public long heapBytes() {
-        return footprint.indexBytes() + marks.heapBytes();
+        return footprint + marks.heapBytes();
     }
 
     /** Rises whenever something that was resolved before may resolve differently. */
@@ -276,7 +267,7 @@ public final class RegistryState {
         marks.clear();
         settings.clear();
         spellings.clear();
-        footprint = Footprint.NONE;
+        footprint = 0;
         leftOut = null;
         lastClearOffset = -1;
         removals++;
@@ -306,9 +297,9 @@ public final class RegistryState {
             referencedBy(schema).forEach(target -> lacking.referenced.add(target.schema()));
             return;
         }
-        footprint = footprint.plus(growth(subject, schema));
+        footprint += growth(subject, schema);
         if (contexts.putIfAbsent(subject.context(), subject.context()) == null) {
-            footprint = footprint.plus(Footprint.ofContext(subject.context()));
+            footprint += Footprint.ofContext(subject.context());
         }
         versions.add(version);
         schema.add(version);
@@ -349,7 +340,7 @@ public final class RegistryState {
         removals++;
         versions.remove(version);
         schema.remove(version);
-        footprint = footprint.minus(growth(version.subject(), schema));
+        footprint -= growth(version.subject(), schema);
         if (schema.versions().isEmpty()) {
             byId.remove(schema);
             byGuid.remove(schema);
@@ -360,7 +351,7 @@ public final class RegistryState {
         }
         if (schemas(schema.context()).isEmpty()) {
             contexts.remove(schema.context());
-            footprint = footprint.minus(Footprint.ofContext(schema.context()));
+            footprint -= Footprint.ofContext(schema.context());
         }
     }
 
@@ -397,7 +388,7 @@ public final class RegistryState {
     void remove(LogKey key) {
         version(key.subject(), key.version()).ifPresent(this::release);
         releaseSetting(key);
-        footprint = footprint.minus(spellings.remove(key));
+        footprint -= spellings.remove(key);
     }
 
     void putSetting(long offset, LogKey key, String json) {
@@ -407,14 +398,14 @@ public final class RegistryState {
         if (small || admitsDetail(offset)) {
             releaseSetting(key);
             settings.put(key, json);
-            footprint = footprint.plus(Footprint.ofSetting(key.subject(), json));
+            footprint += Footprint.ofSetting(key.subject(), json);
         }
     }
 
     private void releaseSetting(LogKey key) {
         String json = settings.remove(key);
         if (json != null) {
-            footprint = footprint.minus(Footprint.ofSetting(key.subject(), json));
+            footprint -= Footprint.ofSetting(key.subject(), json);
         }
     }
 
@@ -422,11 +413,9 @@ public final class RegistryState {
         boolean exists =
                 settings.containsKey(key) || version(key.subject(), key.version()).isPresent();
         if (exists && admitsDetail(offset)) {
-            footprint =
-                    footprint.plus(
-                            spellings.add(
-                                    new LogKey(key.type(), shared(key.subject()), key.version()),
-                                    spelling));
+            footprint +=
+                    spellings.add(
+                            new LogKey(key.type(), shared(key.subject()), key.version()), spelling);
         }
     }
 
@@ -440,9 +429,6 @@ public final class RegistryState {
     }
 
     void noteId(String context, int id) {
-        if (!marks.contexts().contains(context)) {
-            footprint = footprint.plus(Footprint.ofMark(context));
-        }
         marks.raise(context, new IdMarks.Mark(id, 0, 0));
     }
 

@@ -36,8 +36,8 @@ final class Spellings {
             return Bytes.of(bytes);
         }
 
-        Footprint footprint() {
-            return Footprint.ofSpelling(key, rest.length, sharedBytes + rest.length);
+        long footprint() {
+            return Footprint.ofSpelling(key, rest.length);
         }
     }
 
@@ -46,21 +46,18 @@ final class Spellings {
     }
 
     /** Returns the memory that was taken. */
-    Footprint add(LogKey key, Bytes bytes) {
+    long add(LogKey key, Bytes bytes) {
         Spelling spelling = new Spelling(key, bytes.toByteArray());
         if (!all.range(each -> ORDER.compare(each, spelling)).isEmpty()) {
-            return Footprint.NONE;
+            return 0;
         }
         all.add(spelling);
         return spelling.footprint();
     }
 
     /** Returns the memory that was released. */
-    Footprint remove(LogKey key) {
-        Footprint released =
-                all.range(at(key)).stream()
-                        .map(Spelling::footprint)
-                        .reduce(Footprint.NONE, Footprint::plus);
+    long remove(LogKey key) {
+        long released = all.range(at(key)).stream().mapToLong(Spelling::footprint).sum();
         all.removeRange(at(key));
         return released;
     }

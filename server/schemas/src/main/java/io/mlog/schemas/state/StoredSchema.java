@@ -139,7 +139,7 @@ public final class StoredSchema {
         return contentBytes;
     }
 
-    Footprint footprint() {
+    long footprint() {
         long bytes =
                 ENTRY_BYTES
                         + (TYPES.contains(type) ? 0 : SchemaText.heapBytes(type))
@@ -149,7 +149,7 @@ public final class StoredSchema {
         for (LogKey each : extras.references) {
             bytes += 4 + Footprint.keyBytes(each.subject());
         }
-        return new Footprint(bytes, contentBytes);
+        return bytes;
     }
 
     /** Including soft-deleted ones. Empty once the schema has left the index. */

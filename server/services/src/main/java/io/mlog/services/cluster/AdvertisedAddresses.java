@@ -43,11 +43,6 @@ public final class AdvertisedAddresses {
         return PORT.matcher(version).replaceFirst("");
     }
 
-    /** Whether the broker runs a release without named listeners or clients on the gossip port. */
-    public static boolean isEarlierRelease(BrokerImage broker) {
-        return !PORT.matcher(broker.version()).find();
-    }
-
     /** The address of another broker; that of its client port if it lacks the listener. */
     public static HostPort of(BrokerImage broker, String listener, MetadataImage image) {
         HostPort clientPort =

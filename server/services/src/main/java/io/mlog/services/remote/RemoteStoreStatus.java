@@ -1,6 +1,5 @@
 package io.mlog.services.remote;
 
-import io.mlog.core.metadata.image.MetadataLevel;
 import java.util.Optional;
 
 /**
@@ -43,14 +42,9 @@ public record RemoteStoreStatus(
      *
      * @param broker how the text refers to the broker
      */
-    public static Optional<String> whyInactive(boolean configured, int level, String broker) {
-        if (!configured) {
-            return Optional.of(broker + " has no remote store: set remote-store on every broker");
-        }
-        return level >= MetadataLevel.TIERED_STORAGE
+    public static Optional<String> whyInactive(boolean configured, String broker) {
+        return configured
                 ? Optional.empty()
-                : Optional.of(
-                        "the cluster is at metadata version %d, and uploads begin at version %d: upgrade every broker"
-                                .formatted(level, MetadataLevel.TIERED_STORAGE));
+                : Optional.of(broker + " has no remote store: set remote-store on every broker");
     }
 }

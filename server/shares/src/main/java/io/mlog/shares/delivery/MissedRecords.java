@@ -1,7 +1,6 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Remedy;
@@ -51,7 +50,6 @@ public final class MissedRecords {
         CompletableFuture<?> write = new CompletableFuture<>();
         var next = unstored.entrySet().stream().findAny().orElse(null);
         if (next != null
-                && image.level() >= MetadataLevel.SAFEGUARDS
                 && MissedOffsets.hasRoom(image.missedOffsets())
                 && last.isDone()
                 && storing.compareAndSet(last, write)) {

@@ -1,7 +1,6 @@
 package io.mlog.tiering.backup;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicIdPartition;
@@ -50,11 +49,6 @@ public final class ClaimFiles {
         this.store = store;
         this.directory = cluster + "/claims/";
         store.forEach(directory, names::add);
-    }
-
-    /** A cluster that may still be rolled back writes nothing in this directory. */
-    public static boolean areWrittenBy(MetadataImage cluster) {
-        return cluster.level() >= MetadataLevel.SAFEGUARDS;
     }
 
     /** The clusters whose unfinished restores need a backup of {@code source}. */

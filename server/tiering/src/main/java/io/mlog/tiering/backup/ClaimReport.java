@@ -21,9 +21,6 @@ public sealed interface ClaimReport {
     /** The cluster was taken over, but has run since the restored backup. */
     record Returned(String cluster) implements ClaimReport {}
 
-    /** The cluster was taken over, but the metadata version is too low to store a claim. */
-    record AwaitingUpgrade(String cluster) implements ClaimReport {}
-
     /** The cluster was taken over, but has records that the restore did not bring back. */
     record Unrestored(String cluster, int partitions) implements ClaimReport {}
 

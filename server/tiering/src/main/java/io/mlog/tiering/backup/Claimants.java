@@ -24,7 +24,7 @@ final class Claimants {
     /** Measuring a claim reads a manifest for each partition, so the result is kept. */
     private final Map<Measured, Long> sizes = new ConcurrentHashMap<>();
 
-    private final Set<String> repeatedFor = new HashSet<>(); // guarded by this
+    // guarded by this
 
     private record Measured(String cluster, boolean restoring, List<String> owners) {}
 
@@ -63,31 +63,12 @@ final class Claimants {
                 found.add(claimant);
                 measure(claimant, owners, topics);
                 // An idle cluster writes no backup from which a take-over could tell that it runs.
-                if (ClaimFiles.areWrittenBy(now)) {
-                    own.see(other);
-                } else {
-                    repeatBackupFor(other);
-                }
+                own.see(other);
             } else {
                 reports.remove(other);
             }
         }
         return List.copyOf(found);
-    }
-
-    /** Shows that this cluster runs, in a format that the previous release also has. */
-    private synchronized void repeatBackupFor(String other) throws IOException {
-        if (repeatedFor.contains(other)) {
-            return;
-        }
-        ObjectStore store = objects.store();
-        List<Backup> backups = Backup.list(store, objects.cluster());
-        if (!backups.isEmpty()) {
-            Backup last = backups.getLast();
-            new Backup(last.cluster(), last.index(), last.timeMs() + 1)
-                    .write(store, last.contents(store));
-            repeatedFor.add(other);
-        }
     }
 
     private Claimant read(String cluster, List<String> owners) throws IOException {

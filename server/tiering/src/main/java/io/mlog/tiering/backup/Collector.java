@@ -243,12 +243,6 @@ public final class Collector {
                     "the remote store has no other cluster with the ID '%s': run 'mlog why cluster' to list the claims"
                             .formatted(cluster));
         }
-        if (!ClaimFiles.areWrittenBy(log.image())) {
-            throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
-                    "a release cannot be stored at metadata version %d: run 'mlog cluster finish-upgrade' first"
-                            .formatted(log.image().level()));
-        }
         boolean takenOver =
                 log.image()
                         .remote()
@@ -297,7 +291,7 @@ public final class Collector {
     /** Replaces a claim that was deleted, or that an earlier version never wrote. */
     private void renewClaim(MetadataImage now) throws IOException {
         RestoreState state = now.remote().restore().orElse(null);
-        if (state == null || !ClaimFiles.areWrittenBy(now)) {
+        if (state == null) {
             return;
         }
         ClaimFiles own = new ClaimFiles(objects.store(), objects.cluster());

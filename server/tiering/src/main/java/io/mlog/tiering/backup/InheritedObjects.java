@@ -40,7 +40,6 @@ final class InheritedObjects {
     private final Map<String, RemoteLog.Version> collected = new ConcurrentHashMap<>();
 
     private final Set<String> returned = ConcurrentHashMap.newKeySet();
-    private final Set<String> awaitingUpgrade = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<TopicIdPartition>> unrestored = new ConcurrentHashMap<>();
 
     /**
@@ -92,16 +91,9 @@ final class InheritedObjects {
                             || backups.stream()
                                     .anyMatch(backup -> isNewer(backup, state, claims))) {
                 returned.add(cluster);
-                awaitingUpgrade.remove(cluster);
                 break;
             }
             returned.remove(cluster);
-            if (claims.isEmpty() && !backups.isEmpty() && !ClaimFiles.areWrittenBy(image)) {
-                // Until the claim is written, only the backup says which records were restored.
-                awaitingUpgrade.add(cluster);
-                break;
-            }
-            awaitingUpgrade.remove(cluster);
             owners.add(
                     released.isPresent()
                             ? new Owner(cluster, backups, Optional.empty(), Set.of())
@@ -230,9 +222,7 @@ final class InheritedObjects {
 
     Stream<ClaimReport> reports() {
         return Stream.concat(
-                Stream.concat(
-                        returned.stream().map(ClaimReport.Returned::new),
-                        awaitingUpgrade.stream().map(ClaimReport.AwaitingUpgrade::new)),
+                returned.stream().map(ClaimReport.Returned::new),
                 unrestored.entrySet().stream()
                         .filter(each ->
                                 !each.getValue().isEmpty() && !returned.contains(each.getKey()))

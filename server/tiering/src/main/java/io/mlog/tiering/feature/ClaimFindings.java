@@ -4,7 +4,6 @@ import io.mlog.model.ByteSize;
 import io.mlog.model.Elapsed;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;
-import io.mlog.model.Remedy;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.tiering.backup.ClaimReport;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.TreeMap;
 
 /** Describes the objects that the controller keeps for other clusters. */
 final class ClaimFindings {
-    private static final Remedy FINISH_UPGRADE = Remedy.of("cluster finish-upgrade");
 
     private ClaimFindings() {}
 
@@ -21,31 +19,21 @@ final class ClaimFindings {
     static void report(List<ClaimReport> claims, long nowMs, FindingReport report) {
         Map<FindingCause, String> byCause = new TreeMap<>();
         for (ClaimReport claim : claims) {
-            String command =
-                    claim instanceof ClaimReport.AwaitingUpgrade
-                            ? FINISH_UPGRADE.toString()
-                            : "mlog remote release --cluster=%s --yes".formatted(claim.cluster());
+            String command = "mlog remote release --cluster=%s --yes".formatted(claim.cluster());
             String sentence = "%s, run %s.".formatted(describe(claim, nowMs), command);
             byCause.merge(causeOf(claim), sentence, (earlier, next) -> earlier + " " + next);
         }
         // Releasing a claim deletes records, so that command is not offered for copying.
-        boolean held = claims.stream().anyMatch(ClaimReport.AwaitingUpgrade.class::isInstance);
-        byCause.forEach((cause, sentence) ->
-                report.cluster(
-                        FindingReport.Level.WARNING,
-                        cause,
-                        sentence,
-                        held && cause == FindingCause.TAKE_OVER_HELD
-                                ? new Remedy[] {FINISH_UPGRADE}
-                                : new Remedy[0]));
+
+        byCause.forEach(
+                (cause, sentence) -> report.cluster(FindingReport.Level.WARNING, cause, sentence));
     }
 
     private static FindingCause causeOf(ClaimReport claim) {
         return switch (claim) {
             case ClaimReport.Used _, ClaimReport.Unreadable _, ClaimReport.Recovered _ ->
                     FindingCause.OBJECTS_CLAIMED;
-            case ClaimReport.Returned _, ClaimReport.AwaitingUpgrade _, ClaimReport.Unrestored _ ->
-                    FindingCause.TAKE_OVER_HELD;
+            case ClaimReport.Returned _, ClaimReport.Unrestored _ -> FindingCause.TAKE_OVER_HELD;
         };
     }
 
@@ -67,9 +55,7 @@ final class ClaimFindings {
             case ClaimReport.Returned returned ->
                     "Cluster %s was taken over, but has run since the restored backup, so none of its objects are deleted. If it is permanently stopped and its newer records may be deleted"
                             .formatted(returned.cluster());
-            case ClaimReport.AwaitingUpgrade waiting ->
-                    "The take-over deletes no objects of cluster %s while the metadata version is held. If you no longer need a rollback"
-                            .formatted(waiting.cluster());
+
             case ClaimReport.Unrestored unrestored ->
                     "The take-over keeps %s of cluster %s with records that were left out, or uploaded after the restored backup. To permanently delete those records"
                             .formatted(

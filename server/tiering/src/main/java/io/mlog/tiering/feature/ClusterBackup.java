@@ -203,8 +203,7 @@ public final class ClusterBackup implements Feature, BackupService {
     }
 
     private Optional<String> whyInactive() {
-        return RemoteStoreStatus.whyInactive(
-                settings.hasStore(), broker.log().image().level(), broker.config().node().nodeId());
+        return RemoteStoreStatus.whyInactive(settings.hasStore(), broker.config().node().nodeId());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.mlog.tiering.feature;
 
 import io.mlog.config.RemoteSettings;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.Coverage;
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.core.tiering.TierPolicy;
@@ -70,10 +69,8 @@ final class LocalUploads implements UploadSchedule {
         return isOrdered(partition) || isWanted(partition);
     }
 
-    /** Brokers of earlier versions cannot report their log end offsets. */
-    private boolean isOrdered(Partition partition) {
-        return Coverage.isGroupState(partition.name().topic())
-                && broker.log().image().level() >= MetadataLevel.SAFEGUARDS;
+    private static boolean isOrdered(Partition partition) {
+        return Coverage.isGroupState(partition.name().topic());
     }
 
     private boolean isWanted(Partition partition) {

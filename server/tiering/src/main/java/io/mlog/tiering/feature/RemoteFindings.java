@@ -29,18 +29,16 @@ final class RemoteFindings {
 
     private final String node;
     private final RemoteStoreStatus store;
-    private final int level;
     private final List<String> enabled = new ArrayList<>();
     private final List<Replica> troubled = new ArrayList<>();
     private final List<Entry> findings = new ArrayList<>();
 
     private record Replica(TopicPartition name, boolean leads, PartitionStatus.Remote remote) {}
 
-    /** The findings of the broker {@code node}, at that metadata version. */
-    RemoteFindings(String node, RemoteStoreStatus store, int level) {
+    /** The findings of the broker {@code node}. */
+    RemoteFindings(String node, RemoteStoreStatus store) {
         this.node = node;
         this.store = store;
-        this.level = level;
     }
 
     /** Notes a topic that has {@code remote.storage.enable=true}. */
@@ -195,7 +193,7 @@ final class RemoteFindings {
             return;
         }
         String first = Collections.min(enabled);
-        RemoteStoreStatus.whyInactive(store.configured(), level, node)
+        RemoteStoreStatus.whyInactive(store.configured(), node)
                 .ifPresent(why ->
                         findings.add(
                                 new Entry(

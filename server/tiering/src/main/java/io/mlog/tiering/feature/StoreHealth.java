@@ -40,7 +40,7 @@ final class StoreHealth implements Feature {
                         .filter(topic -> TopicConfigs.enablesTiering(topic.configs()))
                         .map(TopicImage::name)
                         .toList();
-        RemoteFindings findings = new RemoteFindings(node, store, image.level());
+        RemoteFindings findings = new RemoteFindings(node, store);
         tiered.stream().filter(report::covers).forEach(findings::enabled);
         if (store.configured() || hasUploaded) {
             broker.hosted().all().stream()

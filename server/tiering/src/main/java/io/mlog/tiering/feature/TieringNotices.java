@@ -1,7 +1,6 @@
 package io.mlog.tiering.feature;
 
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.services.Feature;
@@ -12,15 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what {@code remote.storage.enable=true} means on this broker, at its start and at the end of
- * an upgrade. Topics may have had that config for a long time before a remote store is set.
+ * Logs what {@code remote.storage.enable=true} means on this broker, at its start. Topics may have
+ * had that config for a long time before a remote store is set.
  */
 public final class TieringNotices implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(TieringNotices.class);
     private static final int MOST_NAMED = 20;
 
     private final boolean hasStore;
-    private int loggedLevel = -1;
+    private boolean logged;
 
     public TieringNotices(boolean hasStore) {
         this.hasStore = hasStore;
@@ -28,13 +27,13 @@ public final class TieringNotices implements Feature {
 
     @Override
     public synchronized void published(MetadataImage image) {
-        if (image.clusterId().isEmpty() || image.level() == loggedLevel) {
+        if (image.clusterId().isEmpty() || logged) {
             return;
         }
-        loggedLevel = image.level();
+        logged = true;
         List<String> enabled = names(image, topic -> TopicConfigs.enablesTiering(topic.configs()));
-        warnIfInactive(hasStore, image.level(), enabled);
-        if (hasStore && image.level() >= MetadataLevel.TIERED_STORAGE) {
+        warnIfInactive(hasStore, enabled);
+        if (hasStore) {
             List<String> beginning = names(image, topic -> begins(topic, image));
             if (!beginning.isEmpty()) {
                 LOG.info(
@@ -45,9 +44,9 @@ public final class TieringNotices implements Feature {
     }
 
     /** Warns if this broker uploads nothing for these topics, which have tiering enabled. */
-    public static void warnIfInactive(boolean hasStore, int level, List<String> topics) {
+    public static void warnIfInactive(boolean hasStore, List<String> topics) {
         if (!topics.isEmpty()) {
-            RemoteStoreStatus.whyInactive(hasStore, level, "this broker")
+            RemoteStoreStatus.whyInactive(hasStore, "this broker")
                     .ifPresent(why ->
                             LOG.warn(
                                     "remote.storage.enable=true has no effect on {}, because {}",

@@ -92,7 +92,6 @@ public final class StoreGuard implements RemoteObjects.Gate {
     private volatile boolean restorable;
     private volatile long markedCommands = -1;
     private volatile @Nullable Backup ownBackup;
-    private volatile @Nullable Backup foreignBackup;
     private volatile @Nullable Backup examinedBackup;
 
     public StoreGuard(Context context) {
@@ -116,11 +115,8 @@ public final class StoreGuard implements RemoteObjects.Gate {
         if (isContested()) {
             return new Verdict(State.FOREIGN_HISTORY, identity.id(), FOREIGN);
         }
-        boolean upgraded =
-                last.state == State.CONFIRMED
-                        && !identity.isRecorded()
-                        && log.image().level() >= MetadataLevel.SAFEGUARDS;
-        return last.id == identity.id() && last.state != State.UNKNOWN && !upgraded
+
+        return last.id == identity.id() && last.state != State.UNKNOWN
                 ? last
                 : new Verdict(State.UNKNOWN, identity.id(), failure.isEmpty() ? PENDING : failure);
     }
@@ -200,17 +196,12 @@ public final class StoreGuard implements RemoteObjects.Gate {
             return inspect();
         }
         LOG.warn("adopting the remote store at the request of an operator");
-        if (image.level() >= MetadataLevel.SAFEGUARDS) {
-            return after(
-                    establish(seen.listed, identity),
-                    () -> {
-                        seen.listed.deleteIds();
-                        return clearContestedConfig();
-                    });
-        }
-        seen.listed.deleteIds();
-        seen.listed.deleteMarksBefore(Long.MAX_VALUE);
-        return after(clearContestedConfig(), this::inspect);
+        return after(
+                establish(seen.listed, identity),
+                () -> {
+                    seen.listed.deleteIds();
+                    return clearContestedConfig();
+                });
     }
 
     /** Whether the metadata records a foreign history that no adoption has ended. */
@@ -219,6 +210,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
         return image.remote().identity().contested() || hasContestedConfig(image);
     }
 
+    /** Metadata version 10 stored the conflict as a config. */
     private static boolean hasContestedConfig(MetadataImage image) {
         return image.clusterId()
                 .equals(image.configs(ConfigOwner.ALL_BROKERS).get(ConfigOwner.STORE_CONTESTED));
@@ -261,8 +253,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
     private boolean isForeign(Seen seen) {
         MetadataImage image = log.image();
         return seen.listed.contradicts(image.remote().identity())
-                || StoreContents.contradicts(seen.backedUp, image)
-                || seen.backups.stream().anyMatch(backup -> backup.equals(foreignBackup));
+                || StoreContents.contradicts(seen.backedUp, image);
     }
 
     private CompletableFuture<Void> judge(Seen seen) throws IOException {
@@ -278,10 +269,6 @@ public final class StoreGuard implements RemoteObjects.Gate {
         }
         if (!wasConfirmed && !restorable && isEmpty(seen.before)) {
             lookForOtherBackups(seen.listed);
-        }
-        if (seen.before.level() < MetadataLevel.SAFEGUARDS) {
-            decide(State.CONFIRMED, identity, "");
-            return done();
         }
         boolean controls = context.isController.getAsBoolean();
         if (seen.listed.confirms(identity)) {
@@ -299,15 +286,6 @@ public final class StoreGuard implements RemoteObjects.Gate {
     private CompletableFuture<Void> contest(Seen seen) throws IOException {
         StoreIdentity identity = identity();
         decide(State.FOREIGN_HISTORY, identity, FOREIGN);
-        if (log.image().level() < MetadataLevel.SAFEGUARDS) {
-            foreignBackup = seen.backups.isEmpty() ? null : seen.backups.getLast();
-            // The evidence does not last: this cluster's index overtakes that of the backup.
-            return log.image().level() < MetadataLevel.TIERED_STORAGE
-                    ? done()
-                    : configure(
-                            new ConfigEdit.Put(
-                                    ConfigOwner.STORE_CONTESTED, log.image().clusterId()));
-        }
         if (wasConfirmed && seen.listed.names().contains(IdentityObjects.label(identity))) {
             // To the clone of an idle cluster, its own start looks like a restart. Only this object
             // keeps the clone from deleting what the original needs.

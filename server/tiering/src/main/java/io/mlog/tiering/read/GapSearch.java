@@ -2,7 +2,6 @@ package io.mlog.tiering.read;
 
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.model.MlogException;
@@ -50,9 +49,7 @@ public final class GapSearch {
     /** Starts the next step, unless one is running. Called only on the controller. */
     public void tick() {
         MetadataImage image = pointers.image();
-        if (!planned
-                && image.level() >= MetadataLevel.SAFEGUARDS
-                && image.remote().restore().filter(RestoreState::finished).isPresent()) {
+        if (!planned && image.remote().restore().filter(RestoreState::finished).isPresent()) {
             planned = true;
             image.remote()
                     .logs()

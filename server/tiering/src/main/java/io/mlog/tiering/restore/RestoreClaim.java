@@ -37,12 +37,6 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
                     "cluster %s has released this cluster's claim: %s, so restore a new cluster instead"
                             .formatted(source, risk));
         }
-        if (!isPossible(context)) {
-            warnings.add(
-                    "this cluster cannot claim the objects of cluster %s at metadata version %d: keep that cluster stopped during the restore, or run 'mlog cluster finish-upgrade' first"
-                            .formatted(source, context.log().image().level()));
-            return warnings;
-        }
         try {
             own().probe();
         } catch (IOException failure) {
@@ -55,7 +49,7 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
      * @throws MlogException if the objects are not protected afterwards
      */
     void store() throws IOException {
-        if (!isPossible(context) || plan.topics().stream().noneMatch(plan::isBackedUp)) {
+        if (plan.topics().stream().noneMatch(plan::isBackedUp)) {
             return;
         }
         Map<TopicIdPartition, RemoteLog> logs = new HashMap<>();
@@ -92,10 +86,6 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
                     "cluster %s has discarded records before they could be claimed: run the command again"
                             .formatted(found.backup().cluster()));
         }
-    }
-
-    static boolean isPossible(RestoreContext context) {
-        return ClaimFiles.areWrittenBy(context.log().image());
     }
 
     private ClaimFiles own() throws IOException {

@@ -86,9 +86,7 @@ final class RestoreJob {
         LOG.info("restoring the cluster from the backup {}", plan.backup().key());
         copyLoans();
         MetadataImage image = context.log().image();
-        if (image.level() >= MetadataLevel.SAFEGUARDS) {
-            submit(plan.raiseSchemaIds());
-        }
+        submit(plan.raiseSchemaIds());
         if (plan.backsUpAllTopics() && image.level() >= MetadataLevel.TOPIC_BACKUPS) {
             submit(new MetadataCommand.BackUpAllTopics());
         }
@@ -187,12 +185,10 @@ final class RestoreJob {
         }
     }
 
-    /** Gaps that the metadata version or the command's size does not allow are recorded later. */
+    /** Gaps that the command's size does not allow are recorded later. */
     private RestoreStep creation(TopicImage topic, List<RemoteLog> logs) {
         RestoreStep step = plan.creation(topic, logs);
-        return context.log().image().level() >= MetadataLevel.SAFEGUARDS
-                        && CommandCodec.encode(plan.command(List.of(step))).length
-                                <= MAX_TOPIC_BYTES
+        return CommandCodec.encode(plan.command(List.of(step))).length <= MAX_TOPIC_BYTES
                 ? step
                 : plan.creation(topic, logs.stream().map(log -> log.withGaps(List.of())).toList());
     }

@@ -1,6 +1,5 @@
 package io.mlog.tiering.restore;
 
-import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
@@ -8,7 +7,6 @@ import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.AssignmentOrigin.Factor;
 import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
-import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.Link;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -97,17 +95,6 @@ final class RestorePlan {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the backup has topics without tiering, which need metadata version %d, but the cluster is at metadata version %d: upgrade every broker, and remove max-metadata-version"
                             .formatted(MetadataLevel.TOPIC_BACKUPS, level));
-        }
-        boolean hasGroups =
-                source.access().asEdits().stream().anyMatch(AccessEdit::namesGroupOrRole)
-                        || source.configs().values().stream()
-                                .map(DeadLetterConfigs::new)
-                                .anyMatch(DeadLetterConfigs::hasAuthorWithGroups);
-        if (hasGroups && level < MetadataLevel.GROUPS_AND_ROLES) {
-            throw new MlogException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the backup has groups or roles, which need metadata version %d, but the cluster is at metadata version %d: upgrade every broker, and remove max-metadata-version"
-                            .formatted(MetadataLevel.GROUPS_AND_ROLES, level));
         }
     }
 

@@ -7,7 +7,6 @@ import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.MetadataLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +73,7 @@ final class RestoredSettings {
         Optional<String> authored = DeadLetterConfigs.configOf(name);
         return !name.equals(ConfigOwner.CLUSTER_NAME)
                 && !name.equals(ConfigOwner.STORE_CONTESTED)
-                && !target.configs(owner).containsKey(authored.orElse(name))
-                && (authored.isEmpty() || target.level() >= MetadataLevel.SAFEGUARDS);
+                && !target.configs(owner).containsKey(authored.orElse(name));
     }
 
     static List<MetadataCommand> configs(

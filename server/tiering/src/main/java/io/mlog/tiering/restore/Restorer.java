@@ -158,9 +158,6 @@ public final class Restorer {
     }
 
     private void finishClaim() {
-        if (!RestoreClaim.isPossible(context)) {
-            return;
-        }
         try {
             new ClaimFiles(context.objects().store(), context.objects().cluster()).finish();
         } catch (IOException failure) {

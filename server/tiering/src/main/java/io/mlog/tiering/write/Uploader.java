@@ -3,7 +3,6 @@ package io.mlog.tiering.write;
 import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.KeptTopic;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
@@ -151,10 +150,8 @@ public final class Uploader {
             delete(tenure, remote, outlivedEnd, policy.retentionReason(true));
             return null;
         }
-        if (!remote.isEmpty()
-                && policy.isDisabled()
-                && context.pointers.image().level() >= MetadataLevel.SAFEGUARDS
-                && release(tenure, remote)) {
+        if (!remote.isEmpty() && policy.isDisabled() && release(tenure, remote)) {
+
             return null;
         }
         Step step =

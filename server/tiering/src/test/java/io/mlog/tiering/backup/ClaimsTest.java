@@ -249,43 +249,6 @@ class ClaimsTest {
     }
 
     @Test
-    void aRestoreAtAHeldVersionWarnsAndWritesNoClaim() throws IOException {
-        Member held = new Member("held", MetadataLevel.TIERED_STORAGE);
-        held.beforePut = key -> assertThat(key).doesNotContain("/claims/");
-        assertThat(held.restorer.plan(order("source", true)).warnings())
-                .anyMatch(each -> each.contains("cannot claim"));
-
-        held.restore(order("source", true));
-        held.deleteTopic();
-
-        assertThat(bucket.keys("")).contains(data);
-        assertThat(held.collector.claims())
-                .containsExactly(new ClaimReport.AwaitingUpgrade("source"));
-        assertThatThrownBy(() -> held.collector.release("source"))
-                .hasMessageContaining("finish-upgrade");
-
-        held.beforePut = _ -> {};
-        held.cluster.apply(new MetadataCommand.RaiseLevel(MetadataLevel.SAFEGUARDS));
-        held.collect();
-        assertThat(bucket.keys("")).doesNotContain(data);
-        assertThat(held.collector.claims()).isEmpty();
-    }
-
-    @Test
-    void anIdleSourceAtAHeldVersionShowsThatItRunsWithoutANewFormat() throws IOException {
-        Member held = new Member("held", MetadataLevel.TIERED_STORAGE);
-        held.restore(order("source", false));
-        held.collect();
-        drill.restore(order("held", true));
-
-        held.collector.survey();
-        drill.deleteTopic();
-
-        assertThat(bucket.keys("held/claims/")).isEmpty();
-        assertThat(drill.collector.claims()).containsExactly(new ClaimReport.Returned("held"));
-    }
-
-    @Test
     void aTakeOverKeepsAManifestThatTheSourceWroteAfterItsBackup() throws IOException {
         String newest =
                 Keys.directory("source", ID)

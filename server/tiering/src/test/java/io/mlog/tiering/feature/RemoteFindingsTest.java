@@ -2,7 +2,6 @@ package io.mlog.tiering.feature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.cluster.FindingReport.Entry;
 import io.mlog.services.cluster.FindingReport.Level;
@@ -91,18 +90,14 @@ final class RemoteFindingsTest {
         assertThat(storeless.all(true)).isEmpty();
         storeless.enabled("orders");
         storeless.enabled("clicks");
-        RemoteFindings upgrading = new RemoteFindings("node-1", HEALTHY, 9);
-        upgrading.enabled("orders");
 
         assertThat(only(storeless.all(true), "TIERING_INACTIVE", Level.WARNING).sentence())
                 .isEqualTo(
                         "remote.storage.enable=true has no effect on clicks and 1 other topic, because node-1 has no remote store: set remote-store on every broker.");
-        assertThat(only(upgrading.all(true), "TIERING_INACTIVE", Level.WARNING).sentence())
-                .contains("metadata version 9", "upgrade every broker");
     }
 
     private static RemoteFindings of(RemoteStoreStatus store) {
-        return new RemoteFindings("node-1", store, MetadataLevel.NEWEST);
+        return new RemoteFindings("node-1", store);
     }
 
     private static Remote waiting(long bytes, long ms, boolean overdue, String problem) {

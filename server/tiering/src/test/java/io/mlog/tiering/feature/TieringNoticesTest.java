@@ -2,7 +2,6 @@ package io.mlog.tiering.feature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.LogLines;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,12 +12,10 @@ final class TieringNoticesTest {
     void theWarningGivesTheCauseAndNamesABoundedNumberOfTopics() {
         List<String> many = IntStream.range(0, 25).mapToObj("notice-%02d"::formatted).toList();
         try (LogLines log = LogLines.of(TieringNotices.class)) {
-            TieringNotices.warnIfInactive(true, MetadataLevel.NEWEST, List.of("notice-active"));
-            TieringNotices.warnIfInactive(true, 9, List.of("notice-early"));
-            TieringNotices.warnIfInactive(false, MetadataLevel.NEWEST, many);
+            TieringNotices.warnIfInactive(true, List.of("notice-active"));
+            TieringNotices.warnIfInactive(false, many);
 
             assertThat(log.has("notice-active")).isFalse();
-            assertThat(log.has("notice-early", "version 9", "upgrade every broker")).isTrue();
             assertThat(log.has("notice-19 and 5 more", "set remote-store")).isTrue();
         }
     }

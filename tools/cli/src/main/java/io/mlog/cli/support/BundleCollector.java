@@ -82,7 +82,7 @@ final class BundleCollector {
                                     cluster.nodes().stream()
                                             .anyMatch(node ->
                                                     MetadataLevel.knownTo(node.version())
-                                                            < MetadataLevel.KEPT_TOPICS);
+                                                            < MetadataLevel.OLDEST);
                             tasks.add(() -> attempt("findings.jsonl", this::survey));
                             for (DescribeCluster.Node node : cluster.nodes()) {
                                 tried.add(node.addr());

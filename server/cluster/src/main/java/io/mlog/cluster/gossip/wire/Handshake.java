@@ -11,9 +11,8 @@ import java.util.HexFormat;
 
 /**
  * The first bytes that both ends of a connection send; the client begins, because the port also
- * serves Kafka clients. Earlier releases with optional encryption wait for the server instead.
- * Afterwards only the client sends, in {@link Frames}; the server sends nothing but the byte of a
- * {@link Refusal} before it closes.
+ * serves Kafka clients. Afterwards only the client sends, in {@link Frames}; the server sends
+ * nothing but the byte of a {@link Refusal} before it closes.
  *
  * <table>
  * <caption>A handshake</caption>
