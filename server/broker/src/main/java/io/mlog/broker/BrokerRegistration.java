@@ -156,10 +156,6 @@ record BrokerRegistration(
         }
         if (!returns) {
             applyDefaultsOf(start, cluster.id());
-            if (cluster.founds()) {
-                // An invalid variable must not leave a cluster that other nodes then wait for.
-                var _ = start.config().withNewVariables();
-            }
         }
         Optional<BootstrapMark> mark =
                 start.services()

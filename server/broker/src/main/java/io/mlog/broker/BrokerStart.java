@@ -342,7 +342,8 @@ final class BrokerStart {
                                 member.registration().founded(),
                                 member.registration().clusterMembers()::otherCluster));
         given.cluster().reportOtherQuorums(second::called);
-        StartupFutures.forResult(features.add(new StartupDefaults(broker, live)).declare());
+        StartupFutures.forResult(
+                features.add(new StartupDefaults(broker, live.started().settings())).declare());
         features.add(broker.clock());
         // The first readings should arrive before this broker leads and dates records.
         broker.timer().after(0, broker.clock()::tick);
@@ -450,11 +451,7 @@ final class BrokerStart {
             Rejoin.finish(directory);
         }
         MetadataLog log = registration.log();
-        if (log.image().defaults().sinceBootstrap()) {
-            live.applyNewVariables();
-        }
-        live.settleSuperUsers(log.image().defaults().sinceBootstrap());
-        given.security().superUsers(live.now().security().superUsers());
+        live.started().settings().requireUnchangedMeaning(log.image());
         given.security().follow(() -> log.image().access());
         hosted.othersHave(name -> log.image().partition(name).isPresent());
         registration

@@ -8,10 +8,9 @@ import io.mlog.broker.life.ClusterServices.QuorumNode;
 import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
-import io.mlog.config.NewVariable;
+import io.mlog.config.Setting;
 import io.mlog.config.Settings;
 import io.mlog.core.metadata.command.MetadataCommand;
-import io.mlog.fixtures.Await;
 import io.mlog.model.Operation;
 import io.mlog.model.PeerId;
 import io.mlog.model.ResourceType;
@@ -31,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,13 +68,14 @@ class BrokerDefaultsTest {
 
     private final ClusterInMemory cluster = new ClusterInMemory();
     private final MemoryFileStore disk = new MemoryFileStore(System::currentTimeMillis);
-    private final List<NewVariable> translated = new ArrayList<>();
+    private final Map<Setting<?>, String> translated = new HashMap<>();
 
     @Test
     void variablesApplyToTheFirstTopicsAndOneReplicaAcknowledges() throws Exception {
-        translated.add(
-                new NewVariable("KAFKA_CFG_LOG_RETENTION_MS", Settings.RETENTION_MS, "9000000"));
-        try (BrokerServer broker = start("a", PRODUCTION);
+        Map<String, String> variables = new HashMap<>(PRODUCTION);
+        variables.put("MLOG_RETENTION_MS", "9000000");
+        translated.put(Settings.RETENTION_MS, "KAFKA_CFG_LOG_RETENTION_MS");
+        try (BrokerServer broker = start("a", variables);
                 Admin admin = Admin.create(client(broker));
                 var producer =
                         new KafkaProducer<>(
@@ -174,14 +175,8 @@ class BrokerDefaultsTest {
     @Test
     void theCommandForAnIgnoredEmptyPolicyIsNotAReset() throws Exception {
         bootstrapWithVersion10();
-        translated.add(
-                new NewVariable(
-                        "KAFKA_LOG_CLEANUP_POLICY",
-                        Settings.named("cleanup-policy").orElseThrow(),
-                        ""));
-        try (BrokerServer a = start("a", Map.of())) {
-            assertThat(findings(a)).contains("mlog config --set cleanup-policy=','.");
-        }
+        assertThatThrownBy(() -> start("a", Map.of("MLOG_CLEANUP_POLICY", ",")).close())
+                .hasMessageContaining("mlog config --set cleanup-policy=','");
     }
 
     @Test
@@ -207,36 +202,25 @@ class BrokerDefaultsTest {
     }
 
     @Test
-    void anUpgradedClusterReportsNewVariablesAndAppliesOnlyFlags() throws Exception {
+    void anUpgradedClusterRejectsNewVariablesUntilADynamicSettingReplacesThem() throws Exception {
         bootstrapWithVersion10();
-        translated.add(new NewVariable("KAFKA_CFG_LOG_RETENTION_MS", Settings.RETENTION_MS, "1"));
+        translated.put(Settings.RETENTION_MS, "KAFKA_CFG_LOG_RETENTION_MS");
         Map<String, String> variables =
-                Map.of("MLOG_CLEANUP_POLICY", "compact", "MLOG_MIN_INSYNC_REPLICAS", "two");
-        try (BrokerServer a = start("a", variables, "--max-metadata-version=10", "--flush-ms=5");
+                Map.of("MLOG_CLEANUP_POLICY", "compact", "MLOG_RETENTION_MS", "1");
+        assertThatThrownBy(() -> start("a", variables).close())
+                .hasMessageContainingAll(
+                        "KAFKA_CFG_LOG_RETENTION_MS had no effect",
+                        "mlog config --set cleanup-policy=compact");
+
+        try (BrokerServer a = start("a", Map.of("MLOG_RETENTION_MS", "-1"), "--flush-ms=5");
                 Admin admin = Admin.create(client(a))) {
-            assertThat(findings(a)).contains("does not apply flush-ms until");
-            assertThatThrownBy(() -> alter(admin, ALL, MIN_ISR, "1", OpType.SET))
-                    .hasMessageContaining("needs metadata version 11");
-            alter(admin, ALL, "max-metadata-version", "0", OpType.SET);
-            Await.until(
-                    LIMIT,
-                    "the flag applies",
-                    () -> !cluster.image().defaults().agreed().isEmpty());
-
-            try (BrokerServer fresh = start("b", variables, "--flush-ms=5")) {
-                assertThat(cluster.image().defaults().declared().values())
-                        .containsOnly(Map.of("flush-ms", "5"));
-                assertThat(described(admin, "t", "retention.ms").value()).isEqualTo("-1");
-                assertThat(findings(fresh))
-                        .contains(
-                                "SETTING_IGNORED",
-                                "'two' (from the environment variable MLOG_MIN_INSYNC_REPLICAS)",
-                                "run mlog config --set cleanup-policy=compact --set retention-ms=1.");
-
-                alter(admin, ALL, "cleanup-policy", "compact", OpType.SET);
-                a.topics().actedOn(cluster.image().appliedIndex(), LIMIT.toMillis()).get();
-                assertThat(findings(a)).contains("run mlog config --set retention-ms=1.");
-            }
+            assertThat(cluster.image().defaults().agreed()).containsOnlyKeys("flush-ms");
+            alter(admin, ALL, "cleanup-policy", "delete", OpType.SET);
+            alter(admin, ALL, "retention-ms", "7000", OpType.SET);
+        }
+        try (BrokerServer a = start("a", variables);
+                Admin admin = Admin.create(client(a))) {
+            assertThat(described(admin, "t", "retention.ms").value()).isEqualTo("7000");
         }
     }
 
@@ -244,12 +228,15 @@ class BrokerDefaultsTest {
     @ValueSource(booleans = {false, true})
     void aCommentAfterSuperUsersChangesNoAccessInAnUpgradedCluster(
             boolean upgraded, @TempDir Path dir) throws Exception {
-        if (upgraded) {
-            bootstrapWithVersion10();
-        }
         Path file =
                 Files.writeString(
                         dir.resolve("mlog.conf"), "super-users=User:admin # once;User:bob");
+        if (upgraded) {
+            bootstrapWithVersion10();
+            assertThatThrownBy(() -> start("a", Map.of(), "--config=" + file).close())
+                    .hasMessageContainingAll("line 1", "was a part of super-users");
+            return;
+        }
         try (BrokerServer broker = start("a", Map.of(), "--config=" + file)) {
             assertThat(Stream.of("User:admin", "User:bob"))
                     .filteredOn(user ->
@@ -264,9 +251,7 @@ class BrokerDefaultsTest {
                                                     List.of())
                                             .cause()
                                     == AccessDecision.Cause.SUPER_USER)
-                    .containsExactly(upgraded ? "User:bob" : "User:admin");
-            assertThat(findings(broker).contains("is part of the value of super-users"))
-                    .isEqualTo(upgraded);
+                    .containsExactly("User:admin");
         }
     }
 

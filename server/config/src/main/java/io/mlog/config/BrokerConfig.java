@@ -42,15 +42,18 @@ public record BrokerConfig(
      * @throws ConfigRefusedException with one line for the operator
      */
     public static BrokerConfig read(List<String> words, Map<String, String> environment) {
-        return read(words, environment, List.of());
+        return read(words, environment, Map.of());
     }
 
     /**
-     * The same, with translated variables. A flag or an {@code MLOG_} variable wins over them, and
-     * of two for one setting the first wins.
+     * The same, for an environment with translated variables.
+     *
+     * @param newVariables the original names of those that release 0.2.0 ignored
      */
     public static BrokerConfig read(
-            List<String> words, Map<String, String> environment, List<NewVariable> translated) {
+            List<String> words,
+            Map<String, String> environment,
+            Map<Setting<?>, String> newVariables) {
         FlagWords flags = FlagWords.parse(words);
         Optional<String> file =
                 flags.configFile().map(Quotes::without).or(new Variables(environment)::configFile);
@@ -59,9 +62,10 @@ public record BrokerConfig(
                         flags,
                         environment,
                         file.map(name -> ConfigFile.read(Path.of(name)))
-                                .orElseGet(ConfigFile::empty));
+                                .orElseGet(ConfigFile::empty),
+                        newVariables);
         TieringDefaults.requireWithinRetention(values, TieringDefaults.ALL);
-        return from(values.holding(translated));
+        return from(values);
     }
 
     /** The configuration from these flags alone: for tests and for brokers inside a JVM. */
@@ -85,20 +89,6 @@ public record BrokerConfig(
     /** The same with further sentences for {@link SettingValues#ignored()}. */
     public BrokerConfig withIgnored(List<String> sentences) {
         return sentences.isEmpty() ? this : from(settings.withIgnored(sentences));
-    }
-
-    /**
-     * The same with each {@link NewVariable} applied.
-     *
-     * @throws ConfigRefusedException for a value that is not allowed, or not beside the others
-     */
-    public BrokerConfig withNewVariables() {
-        if (settings.newVariables().isEmpty()) {
-            return this;
-        }
-        SettingValues values = settings.withNewVariables();
-        TieringDefaults.requireWithinRetention(values, TieringDefaults.ALL);
-        return from(values);
     }
 
     static BrokerConfig from(SettingValues values) {

@@ -2,6 +2,7 @@ package io.mlog.config;
 
 import io.mlog.protocol.UnicodeText;
 import io.mlog.protocol.text.TrailingComment;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +21,25 @@ public final class ConfigFile {
     /**
      * An entry's text and its place, such as {@code line 3 of mlog.conf}.
      *
-     * @param keepsComment whether the text includes what looks like a comment
+     * @param hadComment whether the line has what looks like a comment; a secret includes it
      */
-    record Entry(String text, String origin, boolean keepsComment) {
+    record Entry(String text, String origin, boolean hadComment) {
         Entry(String text, String origin) {
             this(text, origin, false);
         }
     }
+
+    private static final List<Setting<?>> MAY_CONTAIN_HASH =
+            List.of(
+                    Settings.DATA_DIR,
+                    SecuritySettings.PRINCIPAL_MAPPING_RULES,
+                    SecuritySettings.OAUTH_ISSUER,
+                    SecuritySettings.OAUTH_AUDIENCE,
+                    SecuritySettings.OAUTH_PRINCIPAL_CLAIM,
+                    IdentitySettings.GROUPS_CLAIM,
+                    IdentitySettings.CLIENT_ID,
+                    IdentitySettings.CLI_CLIENT_ID,
+                    IdentitySettings.KUBERNETES_AUDIENCE);
 
     private final Map<String, Entry> entries;
 
@@ -108,7 +121,7 @@ public final class ConfigFile {
                                 TrailingComment.remove(text.toString()).strip(),
                                 key + " in " + origin));
             } else if (!line.isEmpty() && !line.startsWith("#")) {
-                add(entries, line, origin, folder);
+                add(entries, line, origin);
             }
         }
         kafka.addTo(entries);
@@ -124,7 +137,7 @@ public final class ConfigFile {
                 .filter(entry -> !entry.text().isEmpty() || !setting.kind().mayBeEmpty());
     }
 
-    private static void add(Map<String, Entry> entries, String line, String origin, Path folder) {
+    private static void add(Map<String, Entry> entries, String line, String origin) {
         int equals = line.indexOf('=');
         if (equals <= 0) {
             throw new ConfigRefusedException(
@@ -135,23 +148,48 @@ public final class ConfigFile {
         Setting<?> setting =
                 Settings.named(name)
                         .orElseThrow(() -> new ConfigRefusedException(unknown(name, origin)));
-        boolean keepsComment =
-                TrailingComment.isIn(typed)
-                        && ValueComments.belongsToValue(setting, typed.strip(), folder);
-        String text = (keepsComment ? typed : TrailingComment.remove(typed)).strip();
+        boolean hadComment = TrailingComment.isIn(typed);
+        if (hadComment && isAmbiguous(setting, typed.strip())) {
+            throw new ConfigRefusedException(
+                    "the text after # in %s may be a comment or a part of %s: move the comment to its own line, or put the whole value in quotes"
+                            .formatted(origin, name));
+        }
+        String text = (setting.kind().isSecret() ? typed : TrailingComment.remove(typed)).strip();
         Entry before = entries.get(name);
         if (before == null) {
-            entries.put(name, new Entry(text, origin, keepsComment));
+            entries.put(name, new Entry(text, origin, hadComment));
         } else if (setting.isRepeatable()) {
             entries.put(
                     name,
                     new Entry(
                             before.text() + "," + text,
                             before.origin(),
-                            keepsComment || before.keepsComment()));
+                            hadComment || before.hadComment()));
         } else {
             throw new ConfigRefusedException(
                     "%s is given twice, in %s and in %s".formatted(name, before.origin(), origin));
+        }
+    }
+
+    /**
+     * Whether the whole text is also a valid value that locates data or decides access. Releases up
+     * to 0.4.0 read it that way, so a guess could change either.
+     */
+    private static boolean isAmbiguous(Setting<?> setting, String text) {
+        boolean mayContainHash =
+                MAY_CONTAIN_HASH.contains(setting)
+                        || setting.kind() instanceof ValueKind.Store
+                        || (setting.equals(SecuritySettings.OAUTH_KEYS)
+                                && text.matches("(?i)https?://.*"));
+        if (!mayContainHash) {
+            return false;
+        }
+        try {
+            var _ = setting.parse(text, "");
+            return true;
+        } catch (ConfigRefusedException _) {
+            // Release 0.1.0 created directories with names that are now invalid.
+            return setting.equals(Settings.DATA_DIR) && new File(text).exists();
         }
     }
 

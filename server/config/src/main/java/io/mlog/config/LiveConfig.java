@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class LiveConfig {
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
 
-    private volatile BrokerConfig started;
+    private final BrokerConfig started;
     private final List<Consumer<BrokerConfig>> listeners = new CopyOnWriteArrayList<>();
     private volatile Stored stored = new Stored(Map.of(), Map.of(), Map.of());
     private volatile BrokerConfig now;
@@ -42,25 +42,6 @@ public final class LiveConfig {
     /** What the broker was started with. */
     public BrokerConfig started() {
         return started;
-    }
-
-    /** Applies {@link BrokerConfig#withNewVariables}, and fails as it does. */
-    public synchronized void applyNewVariables() {
-        if (!started.settings().newVariables().isEmpty()) {
-            started = started.withNewVariables();
-            update(stored);
-        }
-    }
-
-    /** Removes a comment after {@code super-users} in a new cluster, and otherwise reports it. */
-    public synchronized void settleSuperUsers(boolean newCluster) {
-        SettingValues before = started.settings();
-        Optional<SettingValues> settled = before.withSuperUsersSettled(newCluster);
-        if (settled.isPresent()) {
-            settled.get().ignored().stream().skip(before.ignored().size()).forEach(LOG::warn);
-            started = BrokerConfig.from(settled.get());
-            update(stored);
-        }
     }
 
     public BrokerConfig now() {

@@ -1,7 +1,10 @@
 package io.mlog.config;
 
 import io.mlog.config.Setting.Trait;
-import io.mlog.protocol.text.TrailingComment;
+import io.mlog.core.metadata.image.ClusterDefaults;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.Remedy;
 import io.mlog.services.text.Redaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,15 +49,17 @@ public final class SettingValues {
     private final List<String> warnings;
     private final List<String> ignored;
     private final Path fileFolder;
-    private final List<NewVariable> newVariables;
+
+    /** The origins of values that release 0.2.0 ignored or read differently. */
+    private final Map<Setting<?>, String> reinterpreted;
 
     private SettingValues(
             Map<String, Given> given,
             List<String> warnings,
             List<String> ignored,
             Path fileFolder,
-            List<NewVariable> newVariables) {
-        this.newVariables = List.copyOf(newVariables);
+            Map<Setting<?>, String> reinterpreted) {
+        this.reinterpreted = reinterpreted;
         this.ignored = List.copyOf(ignored);
         this.fileFolder = fileFolder;
         this.given = Map.copyOf(given);
@@ -72,6 +77,15 @@ public final class SettingValues {
      */
     public static SettingValues resolve(
             FlagWords flags, Map<String, String> environment, ConfigFile file) {
+        return resolve(flags, environment, file, Map.of());
+    }
+
+    /** The same, with the names of translated variables that release 0.2.0 ignored. */
+    static SettingValues resolve(
+            FlagWords flags,
+            Map<String, String> environment,
+            ConfigFile file,
+            Map<Setting<?>, String> newVariables) {
         Map<String, Given> given = new LinkedHashMap<>();
         Variables variables = new Variables(environment);
         for (Setting<?> setting : Settings.all()) {
@@ -91,45 +105,44 @@ public final class SettingValues {
         checkAll(given);
         List<String> warnings = new ArrayList<>(variables.warnings());
         warnings.addAll(quotedSecrets(given));
-        warnings.addAll(keptComments(given, file, true));
+        warnings.addAll(commentsInSecrets(given, file));
         return new SettingValues(
-                        given, warnings, keptComments(given, file, false), file.folder(), List.of())
-                .holding(variables.newVariables());
-    }
-
-    /** The same, with those of the variables that no flag or other variable overrides. */
-    SettingValues holding(List<NewVariable> variables) {
-        List<NewVariable> held = new ArrayList<>(newVariables);
-        for (NewVariable variable : variables) {
-            Source other = sourceOf(variable.setting());
-            if ((other == Source.FILE || other == Source.DEFAULT)
-                    && held.stream().noneMatch(each -> each.setting().equals(variable.setting()))) {
-                held.add(variable);
-            }
-        }
-        return new SettingValues(given, warnings, ignored, fileFolder, held);
-    }
-
-    /** The variables that have no effect on these values. */
-    public List<NewVariable> newVariables() {
-        return newVariables;
+                given,
+                warnings,
+                List.of(),
+                file.folder(),
+                reinterpreted(given, file, newVariables));
     }
 
     /**
-     * The same, with the new variables applied.
+     * Stops a broker whose cluster has so far ignored one of these values, or read it differently.
+     * Such a value can delete records or grant access.
      *
-     * @throws ConfigRefusedException for a value that is not allowed
+     * @throws ConfigRefusedException unless the cluster is newer, or a dynamic setting wins
      */
-    SettingValues withNewVariables() {
-        Map<String, Given> changed = new LinkedHashMap<>(given);
-        for (NewVariable variable : newVariables) {
-            Setting<?> setting = variable.setting();
-            changed.put(
-                    setting.name(),
-                    given(setting, variable.text(), Source.ENVIRONMENT, variable.origin()));
+    public void requireUnchangedMeaning(MetadataImage image) {
+        Map<String, String> dynamic = image.configs(ConfigOwner.ALL_BROKERS);
+        List<String> problems = new ArrayList<>();
+        reinterpreted.forEach((setting, origin) -> {
+            if (setting.equals(SecuritySettings.SUPER_USERS)) {
+                problems.add(
+                        "the text after # in %s was a part of super-users: move the comment to its own line, or put the whole value in quotes"
+                                .formatted(origin));
+            } else if (!dynamic.containsKey(setting.name())) {
+                String value = ClusterDefaults.asTyped(setting.name(), textOf(setting).orElse(""));
+                problems.add(
+                        "%s had no effect: remove that variable, and if you want its value, run %s after the start"
+                                .formatted(
+                                        origin,
+                                        Remedy.of("config")
+                                                .with("--set", setting.name() + "=" + value)));
+            }
+        });
+        if (!problems.isEmpty() && !image.defaults().sinceBootstrap()) {
+            throw new ConfigRefusedException(
+                    "a release before 0.3.0 bootstrapped this cluster, in which "
+                            + String.join("; ", problems));
         }
-        checkAll(changed);
-        return new SettingValues(changed, warnings, ignored, fileFolder, List.of());
     }
 
     /** The given values of the settings that the metadata stores, in canonical spelling. */
@@ -147,7 +160,7 @@ public final class SettingValues {
     SettingValues withoutStored() {
         Map<String, Given> changed = new LinkedHashMap<>(given);
         Settings.with(Trait.STORED).forEach(setting -> changed.remove(setting.name()));
-        return new SettingValues(changed, warnings, ignored, fileFolder, newVariables);
+        return new SettingValues(changed, warnings, ignored, fileFolder, reinterpreted);
     }
 
     /**
@@ -163,36 +176,14 @@ public final class SettingValues {
         var _ = setting.parse(text, origin);
         Map<String, Given> changed = new LinkedHashMap<>(given);
         changed.put(setting.name(), given(setting, text, source, origin));
-        return new SettingValues(changed, warnings, ignored, fileFolder, newVariables);
-    }
-
-    /**
-     * Settles a comment after {@code super-users}; empty if there is none. Removing the comment
-     * grants permissions, so a cluster of an older release keeps it and gets a finding.
-     */
-    Optional<SettingValues> withSuperUsersSettled(boolean newCluster) {
-        Setting<String> setting = SecuritySettings.SUPER_USERS;
-        Given value = given.get(setting.name());
-        if (value == null
-                || value.source() != Source.FILE
-                || !TrailingComment.isIn(value.typed())) {
-            return Optional.empty();
-        }
-        if (!newCluster) {
-            return Optional.of(withIgnored(List.of(ValueComments.advice(setting, value.origin()))));
-        }
-        Map<String, Given> changed = new LinkedHashMap<>(given);
-        changed.put(
-                setting.name(),
-                given(setting, TrailingComment.remove(value.typed()), Source.FILE, value.origin()));
-        return Optional.of(new SettingValues(changed, warnings, ignored, fileFolder, newVariables));
+        return new SettingValues(changed, warnings, ignored, fileFolder, reinterpreted);
     }
 
     /** The same with further sentences for {@link #ignored()}. */
     SettingValues withIgnored(List<String> sentences) {
         List<String> all = new ArrayList<>(ignored);
         all.addAll(sentences);
-        return new SettingValues(given, warnings, all, fileFolder, newVariables);
+        return new SettingValues(given, warnings, all, fileFolder, reinterpreted);
     }
 
     /** The value of a setting that has a default. */
@@ -269,7 +260,6 @@ public final class SettingValues {
     private static Optional<Given> fromEnvironment(Setting<?> setting, Variables variables) {
         return variables
                 .value(setting)
-                .filter(_ -> !setting.is(Trait.STORED))
                 .map(text ->
                         given(
                                 setting,
@@ -296,21 +286,48 @@ public final class SettingValues {
         }
     }
 
-    /** A secret may well contain a #, so only the other values become a finding. */
-    private static List<String> keptComments(
-            Map<String, Given> given, ConfigFile file, boolean ofSecrets) {
-        List<String> sentences = new ArrayList<>();
+    private static Map<Setting<?>, String> reinterpreted(
+            Map<String, Given> given, ConfigFile file, Map<Setting<?>, String> newVariables) {
+        Map<Setting<?>, String> origins = new LinkedHashMap<>();
         for (Setting<?> setting : Settings.all()) {
             Given value = given.get(setting.name());
-            if (value != null
-                    && value.source() == Source.FILE
-                    && value.isSecret() == ofSecrets
-                    && !setting.equals(SecuritySettings.SUPER_USERS)
-                    && file.entry(setting).filter(ConfigFile.Entry::keepsComment).isPresent()) {
-                sentences.add(ValueComments.advice(setting, value.origin()));
+            if (value == null) {
+                continue;
+            }
+            if (setting.equals(SecuritySettings.SUPER_USERS) && hadComment(setting, value, file)) {
+                origins.put(setting, value.origin());
+            } else if (value.source() == Source.ENVIRONMENT
+                    && (setting.is(Trait.STORED) || newVariables.containsKey(setting))) {
+                Optional<String> before =
+                        fromFile(setting, file)
+                                .map(Given::text)
+                                .or(setting::defaultText)
+                                .map(text -> setting.canonical(text, "the configuration file"));
+                if (!before.equals(Optional.of(setting.canonical(value.text(), value.origin())))) {
+                    origins.put(setting, newVariables.getOrDefault(setting, setting.variable()));
+                }
             }
         }
-        return sentences;
+        return origins;
+    }
+
+    private static boolean hadComment(Setting<?> setting, Given value, ConfigFile file) {
+        return value.source() == Source.FILE
+                && file.entry(setting).filter(ConfigFile.Entry::hadComment).isPresent();
+    }
+
+    /** A secret may well contain a #, so the text after it stays. */
+    private static List<String> commentsInSecrets(Map<String, Given> given, ConfigFile file) {
+        List<String> warnings = new ArrayList<>();
+        for (Setting<?> setting : Settings.all()) {
+            Given value = given.get(setting.name());
+            if (value != null && value.isSecret() && hadComment(setting, value, file)) {
+                warnings.add(
+                        "%s (from %s) is a secret, so a comment after it is part of the value: put comments on their own line"
+                                .formatted(setting.name(), value.origin()));
+            }
+        }
+        return warnings;
     }
 
     /** Quotes belong to a secret: taking them away would part nodes that share it. */

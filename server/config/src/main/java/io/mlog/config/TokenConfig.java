@@ -4,7 +4,7 @@ import static io.mlog.config.SecurityConfig.refuseIf;
 
 import io.mlog.protocol.oauth.ProviderHttp;
 import io.mlog.services.text.Redaction;
-import java.nio.file.Path;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -170,7 +170,7 @@ public record TokenConfig(
                 keys.matches("(?i)(?!https?:)\\w+://.*"),
                 "oauth-keys '%s' is invalid: use an https URL or the path of a file"
                         .formatted(Redaction.ofUrl(keys)));
-        return keys.contains("://") || ValueComments.exists(Path.of(""), keys)
+        return keys.contains("://") || new File(keys).exists()
                 ? keys
                 : values.fileOf(SecuritySettings.OAUTH_KEYS, keys).path().toString();
     }

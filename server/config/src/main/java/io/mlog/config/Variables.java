@@ -52,17 +52,6 @@ final class Variables {
                 .filter(text -> !isServiceAddress(setting, text));
     }
 
-    /** The variables of the settings that release 0.2.0 did not have. */
-    List<NewVariable> newVariables() {
-        List<NewVariable> found = new ArrayList<>();
-        for (Setting<?> setting : Settings.with(Setting.Trait.STORED)) {
-            value(setting)
-                    .ifPresent(
-                            text -> found.add(new NewVariable(setting.variable(), setting, text)));
-        }
-        return found;
-    }
-
     /** The file named by {@code MLOG_CONFIG}. */
     Optional<String> configFile() {
         return Optional.ofNullable(environment.get("MLOG_CONFIG"))

@@ -57,26 +57,19 @@ final class ConfigFileTest {
                 "oauth-issuer=https://issuer.invalid # ours",
                 "oauth-keys=https://issuer.invalid/keys # ours",
                 "oauth-principal-claim=email # not sub",
-                "principal-mapping-rules=RULE:^CN=till #(.*)$/$1/",
-                "bootstrap-user='admin:password' # first",
-                "bootstrap-user=till #2:password",
-                "tls-ca=ca #2.pem"
+                "principal-mapping-rules=RULE:^CN=till #(.*)$/$1/"
             })
-    void aLineWithWhichAnOlderReleaseStartedKeepsItsValueAndIsAFinding(String line)
-            throws IOException {
-        Files.createFile(dir.resolve("ca #2.pem"));
-        String[] parts = line.split("=", 2);
-        SettingValues values = read(line);
-
-        assertThat(values.textOf(Settings.named(parts[0]).orElseThrow())).contains(parts[1]);
-        assertThat(values.ignored()).singleElement().asString().contains("line 1", parts[0]);
+    void aTextThatMayBeACommentOrAPartOfTheValueIsRejected(String line) {
+        assertThatThrownBy(() -> read(line))
+                .hasMessageContainingAll("line 1", line.split("=")[0], "own line", "in quotes");
     }
 
     @Test
     void aDataDirectoryWithTheCommentInItsNameIsNotPassedOver() throws IOException {
         Path old = Files.createDirectory(dir.resolve("data # the volume"));
 
-        assertThatThrownBy(() -> read("data-dir=" + old)).hasMessageContaining("part of the path");
+        assertThatThrownBy(() -> read("data-dir=" + old))
+                .hasMessageContaining("a part of data-dir");
     }
 
     @Test

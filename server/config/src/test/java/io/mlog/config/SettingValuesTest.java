@@ -213,7 +213,7 @@ final class SettingValuesTest {
     void tableIsShortEnoughAndItsNamesAreUnique() {
         assertThat(Settings.all())
                 .hasSizeLessThanOrEqualTo(
-                        68
+                        69
                                 + ClusterDefaultSettings.ALL.size()
                                 + SchemaSettings.ALL.size()
                                 + ShareSettings.ALL.size()
@@ -230,10 +230,7 @@ final class SettingValuesTest {
     private static SettingValues resolve(
             List<String> words, Map<String, String> environment, List<String> fileLines) {
         return SettingValues.resolve(
-                        FlagWords.parse(words),
-                        environment,
-                        ConfigFile.parse("mlog.conf", fileLines))
-                .withNewVariables();
+                FlagWords.parse(words), environment, ConfigFile.parse("mlog.conf", fileLines));
     }
 
     private static final Map<Setting<?>, String> OF_OWN_FORM =

@@ -20,7 +20,7 @@ final class SettingsPageTest {
             Map.ofEntries(
                     entry(
                             "node",
-                            "node-id|cluster-name|data-dir|rack|machine|peer|bootstrap(-expect)?|max-metadata-.*"),
+                            "node-id|cluster-name|data-dir|rack|machine|peer|bootstrap(-expect)?|max-metadata-.*|finish-upgrade"),
                     entry("addresses", ".*(-addr|-port|listeners)"),
                     entry(
                             "topics",

@@ -32,7 +32,7 @@ final class Authorization {
     private final Supplier<AccessImage> access;
     private final AuditLog audit;
     private final RecentDenials denials = new RecentDenials();
-    private volatile Set<String> superUsers;
+    private final Set<String> superUsers;
     private volatile @Nullable String schemasTopic;
     private volatile Indexed indexed;
     private final AtomicLong indexes = new AtomicLong();
@@ -73,10 +73,6 @@ final class Authorization {
         this.access = access;
         this.audit = audit;
         this.indexed = index(AccessImage.EMPTY);
-    }
-
-    void superUsers(Set<String> principals) {
-        superUsers = principals;
     }
 
     Set<String> superUsers() {
@@ -157,9 +153,6 @@ final class Authorization {
      */
     private record Resolved(long index, AclRules.Asker asker) {}
 
-    /** Whether a caller is among these super users. */
-    private record Rank(Set<String> superUsers, boolean isSuperUser) {}
-
     private final class Known implements Caller {
         private final UserGroups user;
         private final String host;
@@ -167,12 +160,16 @@ final class Authorization {
 
         // Hundreds of groups are looked up once for each change, and not for each request.
         private volatile @Nullable Resolved resolved;
-        private volatile @Nullable Rank rank;
+        private final boolean superUser;
 
         Known(UserGroups user, String host) {
             this.user = user;
             this.host = host;
             this.address = AddressRange.parse(host);
+            this.superUser =
+                    principal().equals(Principals.NODE)
+                            || superUsers.contains(principal())
+                            || groups().stream().anyMatch(superUsers::contains);
         }
 
         private AclRules.Asker askerIn(Indexed index) {
@@ -184,22 +181,6 @@ final class Authorization {
             return last.asker();
         }
 
-        @SuppressWarnings("ReferenceEquality") // A set that has not changed is the same object.
-        private boolean isSuperUser() {
-            Set<String> present = superUsers;
-            Rank last = rank;
-            if (last == null || last.superUsers() != present) {
-                last =
-                        new Rank(
-                                present,
-                                principal().equals(Principals.NODE)
-                                        || present.contains(principal())
-                                        || groups().stream().anyMatch(present::contains));
-                rank = last;
-            }
-            return last.isSuperUser();
-        }
-
         AccessDecision decide(Operation operation, ResourceType type, String name) {
             Indexed index = current();
             boolean allowed = isGranted(operation, type, name);
@@ -207,7 +188,7 @@ final class Authorization {
             Cause cause;
             if (needsClusterKey(operation)) {
                 cause = Cause.BROKERS_ONLY;
-            } else if (isSuperUser()) {
+            } else if (superUser) {
                 cause = Cause.SUPER_USER;
             } else if (config.acls() == SecurityConfig.Acls.OFF) {
                 cause = allowed ? Cause.ACLS_OFF : Cause.BROKERS_ONLY;
@@ -277,7 +258,7 @@ final class Authorization {
             if (needsClusterKey(operation)) {
                 return principal().equals(Principals.NODE);
             }
-            if (isSuperUser()) {
+            if (superUser) {
                 return true;
             }
             if (config.acls() == SecurityConfig.Acls.OFF) {
@@ -290,7 +271,7 @@ final class Authorization {
         @Override
         public boolean isAccessAdmin() {
             return Caller.super.isAccessAdmin()
-                    && (!hasAuthentication() || isSuperUser() || hasAclToAlterCluster());
+                    && (!hasAuthentication() || superUser || hasAclToAlterCluster());
         }
 
         @Override
@@ -320,7 +301,7 @@ final class Authorization {
         @Override
         public boolean isGrantedByName(Operation operation, ResourceType type, String name) {
             Indexed index = current();
-            return (isSuperUser() || config.acls() == SecurityConfig.Acls.OFF)
+            return (superUser || config.acls() == SecurityConfig.Acls.OFF)
                     ? isGranted(operation, type, name)
                     : index.rules().allowByName(askerIn(index), operation, type, name);
         }
@@ -349,7 +330,7 @@ final class Authorization {
         @Override
         public boolean isGrantedOnSomeTopic(Operation operation) {
             Indexed index = current();
-            return isSuperUser()
+            return superUser
                     || config.acls() == SecurityConfig.Acls.OFF
                     || index.allowsOnSomeTopic(askerIn(index), operation);
         }

@@ -132,11 +132,6 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
         access = current;
     }
 
-    /** Replaces the super users of the startup configuration, also for open connections. */
-    public void superUsers(Set<String> principals) {
-        authorization.superUsers(principals);
-    }
-
     Set<String> superUsers() {
         return authorization.superUsers();
     }

@@ -47,6 +47,11 @@ final class BitnamiVariables {
         this.present = allowsPlaintext || !kafka.matching(NAMES).isEmpty();
     }
 
+    /** The variable without Kafka's prefix that enables Bitnami's defaults, if it is set. */
+    List<String> unprefixed() {
+        return allowsPlaintext ? List.of("ALLOW_PLAINTEXT_LISTENER") : List.of();
+    }
+
     /** Removes the prefix. As in Bitnami's image, a variable that never had it wins. */
     void rewriteNames() {
         if (!present) {

@@ -84,11 +84,8 @@ final class KafkaSecurity {
     private final KafkaVariables kafka;
     private final TranslatedSettings settings;
     private final Path secrets;
-    private final boolean upgraded;
 
-    /** An {@code upgraded} broker must start with everything that release 0.2.0 accepted. */
-    KafkaSecurity(KafkaVariables kafka, TranslatedSettings settings, Path root, boolean upgraded) {
-        this.upgraded = upgraded;
+    KafkaSecurity(KafkaVariables kafka, TranslatedSettings settings, Path root) {
         this.kafka = kafka;
         this.settings = settings;
         this.secrets = root.resolve("etc/kafka/secrets");
@@ -358,10 +355,7 @@ final class KafkaSecurity {
         }
         // Brokers that do not use SASL among themselves often have a password such as "_".
         boolean placeholder = brokerPassword.filter(text -> text.length() < 4).isPresent();
-        if (!isolated && placeholder && upgraded) {
-            settings.report(
-                    "The cluster key is derived from a JAAS password that is easy to guess. Set the same random MLOG_CLUSTER_KEY on every broker, and restart them together.");
-        } else if (!isolated && (placeholder || brokerPassword.isEmpty())) {
+        if (!isolated && (placeholder || brokerPassword.isEmpty())) {
             throw new ConfigRefusedException(
                     "brokers with TLS, SASL or ACLs need a shared secret. Add this line to every broker's service, with the same output of 'openssl rand -base64 32':\n  MLOG_CLUSTER_KEY: SECRET");
         }

@@ -5,6 +5,7 @@ import io.mlog.config.ConfigRefusedException;
 import io.mlog.config.FlagWords;
 import io.mlog.config.Settings;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
  * mlog's image. One use.
  *
  * <p>A new broker applies each variable that affects data or access, or does not start. A broker
- * with a data directory from release 0.2.0 keeps that release's translation, and reports the rest.
+ * with a data directory from release 0.2.0 also stops at a variable that it has ignored so far.
  */
 public final class KafkaTranslation {
     /** The image's entry point sets this variable. */
@@ -90,21 +91,18 @@ public final class KafkaTranslation {
                 explicit.or(() -> volumes.existing(releasedLogDir, releasedLogDir))
                         .filter(path -> new ImageDirectory(path).isUpgraded())
                         .isPresent();
-        boolean all = !upgraded || environment.getOrDefault(ALL, "").matches("(?i)\\W*true\\W*");
-        if (all) {
-            if (upgraded) { // A node ID must never change.
-                settings.put(Settings.NODE_ID, "node-" + KafkaQuorum.nodeId(kafka));
-            }
-            bitnami.rewriteNames();
-            properties.addTo(kafka);
-            KafkaListeners.rewriteAdvertisedHost(kafka);
-            bitnami.addDefaultListener();
-        } else {
-            kafka.matching(BitnamiVariables.NAMES).keySet().forEach(this::withhold);
-            // The shell of that release's image dropped names with a hyphen or a period.
-            kafka.matching(".*\\W.*").keySet().forEach(this::withhold);
-            properties.files().forEach(file -> settings.withhold(file.toString()));
+        boolean unconfirmed =
+                upgraded && !environment.getOrDefault(ALL, "").matches("(?i)\\W*true\\W*");
+        if (unconfirmed) {
+            rejectFormerlyIgnored(formerlyIgnored(properties));
         }
+        if (upgraded) { // A node ID must never change.
+            settings.put(Settings.NODE_ID, "node-" + KafkaQuorum.nodeId(kafka));
+        }
+        bitnami.rewriteNames();
+        properties.addTo(kafka);
+        KafkaListeners.rewriteAdvertisedHost(kafka);
+        bitnami.addDefaultListener();
         ImageDirectory directory =
                 new ImageDirectory(
                         explicit.orElseGet(() -> chooseDirectory(volumes, releasedLogDir)));
@@ -112,9 +110,12 @@ public final class KafkaTranslation {
         if (!directory.hasData()) {
             volumes.rejectKafkaData(logDirs());
         }
-        PlainVariables.translate(kafka, settings, all);
-        translateBroker(all);
-        reportRest(all);
+        List<String> plain = PlainVariables.translate(kafka, settings);
+        if (unconfirmed) {
+            rejectFormerlyIgnored(plain);
+        }
+        translateBroker();
+        reportRest();
         return new Result(settings.read(flags), settings.warnings(), Optional.of(directory));
     }
 
@@ -145,36 +146,23 @@ public final class KafkaTranslation {
         return chosen;
     }
 
-    private void translateBroker(boolean all) {
-        if (kafka.matching(all ? OF_A_BROKER + "|" + ALSO_OF_A_BROKER : OF_A_BROKER).isEmpty()) {
-            kafka.matching(ALSO_OF_A_BROKER).keySet().forEach(this::withhold);
+    private void translateBroker() {
+        if (kafka.matching(OF_A_BROKER + "|" + ALSO_OF_A_BROKER).isEmpty()) {
             return;
         }
         KafkaListeners listeners = new KafkaListeners(kafka);
-        if (all) {
-            bitnami.hostName().ifPresent(listeners::advertiseTlsAs);
-        }
+        bitnami.hostName().ifPresent(listeners::advertiseTlsAs);
         listeners.translate(settings);
         boolean isolated = new KafkaQuorum(kafka, listeners).translate(settings);
-        if (all) {
-            bitnami.rewriteSecurity(listeners, settings);
-        }
-        new KafkaSecurity(kafka, settings, root, !all).translate(listeners, isolated);
+        bitnami.rewriteSecurity(listeners, settings);
+        new KafkaSecurity(kafka, settings, root).translate(listeners, isolated);
     }
 
-    private void reportRest(boolean all) {
+    private void reportRest() {
         UnsupportedVariables.of(kafka, settings)
                 .forEach((name, advice) -> {
-                    if (all) {
-                        throw KafkaVariables.untranslatable(name, advice);
-                    }
-                    settings.report("%s has no effect: %s.".formatted(kafka.origin(name), advice));
+                    throw KafkaVariables.untranslatable(name, advice);
                 });
-        if (!settings.withheld().isEmpty()) {
-            settings.report(
-                    "The release that created the data directory ignored the following, so this release does too: %s. To apply all of it, set %s=true and restart the broker. This can change listeners and access."
-                            .formatted(String.join(", ", settings.withheld()), ALL));
-        }
         if (!kafka.unread().isEmpty()) {
             settings.warn(
                     kafka.unread().stream()
@@ -185,9 +173,28 @@ public final class KafkaTranslation {
         }
     }
 
-    private void withhold(String name) {
-        settings.withhold(kafka.origin(name));
-        kafka.remove(name);
+    /** The variables and files whose form release 0.2.0 did not recognize. */
+    private List<String> formerlyIgnored(ServerProperties properties) {
+        // The shell of that release's image dropped names with a hyphen or a period.
+        String names = BitnamiVariables.NAMES + "|.*\\W.*";
+        if (kafka.matching(OF_A_BROKER).isEmpty()) {
+            names += "|" + ALSO_OF_A_BROKER;
+        } else if (kafka.matching("(ADVERTISED_)?LISTENERS").isEmpty()) {
+            names += "|ADVERTISED_HOST_NAME";
+        }
+        List<String> origins = new ArrayList<>();
+        kafka.matching(names).keySet().forEach(name -> origins.add(kafka.origin(name)));
+        properties.files().forEach(file -> origins.add(file.toString()));
+        origins.addAll(bitnami.unprefixed());
+        return origins;
+    }
+
+    private static void rejectFormerlyIgnored(List<String> origins) {
+        if (!origins.isEmpty()) {
+            throw new ConfigRefusedException(
+                    "the release that created the data directory ignored the following, which can change listeners and access: %s. Remove all of it, or set %s=true to apply it; nothing was changed"
+                            .formatted(String.join(", ", origins), ALL));
+        }
     }
 
     private Optional<Path> logDir() {

@@ -1,11 +1,13 @@
 package io.mlog.cli.image;
 
 import io.mlog.config.KafkaBrokerConfigs;
-import io.mlog.config.NewVariable;
 import io.mlog.config.Setting;
 import io.mlog.config.Setting.Trait;
 import io.mlog.config.Settings;
+import io.mlog.core.metadata.image.ClusterDefaults;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** Translates the variables that correspond to one setting each. */
 final class PlainVariables {
-    /** Release 0.2.0 translates these, so they apply to every cluster. Never extend the list. */
+    /** Release 0.2.0 already translated these. Never extend the list. */
     private static final Pattern RELEASED =
             Pattern.compile(
                     """
@@ -30,16 +32,15 @@ final class PlainVariables {
     private PlainVariables() {}
 
     /**
-     * Without {@code all}, only the broker decides whether a variable that 0.2.0 ignored applies.
+     * Returns the variables that release 0.2.0 ignored, and that no dynamic setting can replace.
      */
-    static void translate(KafkaVariables kafka, TranslatedSettings settings, boolean all) {
+    static List<String> translate(KafkaVariables kafka, TranslatedSettings settings) {
+        List<String> formerlyIgnored = new ArrayList<>();
         kafka.find("CREATE_TOPICS")
                 .ifPresent(value -> settings.put(Settings.CREATE_TOPICS, value, "CREATE_TOPICS"));
         splitTimestampDifference(kafka);
         ignoreProducerCompression(kafka, settings);
-        if (all) {
-            replicateInternalTopics(kafka, settings);
-        }
+        replicateInternalTopics(kafka, settings);
         Set<Setting<?>> done = new HashSet<>(Set.of(Settings.DATA_DIR));
         for (KafkaBrokerConfigs.Known config : KafkaBrokerConfigs.startupNames()) {
             String name = config.name().toUpperCase(Locale.ROOT).replace('.', '_');
@@ -55,15 +56,17 @@ final class PlainVariables {
             boolean released = RELEASED.matcher(kafka.origin(name)).matches();
             if (released && name.matches("LOG_.+_(HOURS|MINUTES)") && !text.matches("-?\\d+")) {
                 throw KafkaVariables.untranslatable(name, "'" + text + "' is not a whole number");
-            } else if (!released && config.setting().is(Trait.DYNAMIC)) {
-                settings.putForNewCluster(
-                        new NewVariable(kafka.origin(name), config.setting(), text));
-            } else if (released || all) {
-                settings.put(config.setting(), text, name);
-            } else if (!settings.has(config.setting())) {
-                settings.withhold(kafka.origin(name));
             }
+            if (!released && config.setting().is(Trait.DYNAMIC)) {
+                settings.markNew(config.setting(), kafka.origin(name));
+            } else if (!released && !settings.has(config.setting())) {
+                formerlyIgnored.add(kafka.origin(name));
+            }
+            // An empty variable would count as not set.
+            settings.put(
+                    config.setting(), ClusterDefaults.asTyped(config.setting().name(), text), name);
         }
+        return formerlyIgnored;
     }
 
     /** Only a producer accepts "none", so the variable comes from an application's environment. */

@@ -2,7 +2,6 @@ package io.mlog.cli.image;
 
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
-import io.mlog.config.NewVariable;
 import io.mlog.config.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,8 +24,7 @@ final class TranslatedSettings {
     private final Map<String, String> sources = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
-    private final List<String> withheld = new ArrayList<>();
-    private final List<NewVariable> forNewCluster = new ArrayList<>();
+    private final Map<Setting<?>, String> newVariables = new HashMap<>();
 
     TranslatedSettings(Map<String, String> environment) {
         this.environment = new HashMap<>(environment);
@@ -56,18 +54,11 @@ final class TranslatedSettings {
         put(setting, value);
     }
 
-    /** Adds a value that the broker applies unless release 0.2.0 bootstrapped the cluster. */
-    void putForNewCluster(NewVariable variable) {
-        forNewCluster.add(variable);
-    }
-
-    /** Notes a variable or file that only a new broker would apply. */
-    void withhold(String origin) {
-        withheld.add(origin);
-    }
-
-    List<String> withheld() {
-        return List.copyOf(withheld);
+    /** Notes that release 0.2.0 ignored the variable from which the setting gets its value. */
+    void markNew(Setting<?> setting, String origin) {
+        if (!has(setting)) {
+            newVariables.put(setting, origin);
+        }
     }
 
     /** Adds a sentence to the broker's finding about ignored settings. */
@@ -86,7 +77,7 @@ final class TranslatedSettings {
     /** The configuration. An error names the Kafka variable behind a translated one. */
     BrokerConfig read(List<String> flags) {
         try {
-            return BrokerConfig.read(flags, environment, forNewCluster).withIgnored(findings);
+            return BrokerConfig.read(flags, environment, newVariables).withIgnored(findings);
         } catch (ConfigRefusedException e) {
             throw new ConfigRefusedException(
                     Pattern.compile("MLOG_\\w+")

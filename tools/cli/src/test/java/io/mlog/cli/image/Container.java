@@ -1,6 +1,5 @@
 package io.mlog.cli.image;
 
-import io.mlog.config.NewVariable;
 import io.mlog.config.Setting;
 import io.mlog.config.SettingValues;
 import io.mlog.config.Settings;
@@ -41,12 +40,7 @@ record Container(Path root) {
     String setting(String variables, String name) {
         Setting<?> setting = Settings.named(name).orElseThrow();
         SettingValues values = translate(variables).config().settings();
-        return values.newVariables().stream()
-                .filter(variable -> variable.setting().equals(setting))
-                .map(NewVariable::checkedText)
-                .findAny()
-                .or(() -> values.textOf(setting))
-                .orElse("unset");
+        return values.textOf(setting).orElse("unset");
     }
 
     /** Each volume is a path, optionally followed by {@code :ro}. */

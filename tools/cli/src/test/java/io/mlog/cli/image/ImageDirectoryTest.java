@@ -136,6 +136,7 @@ final class ImageDirectoryTest {
         "KAFKA_CFG_LOG_RETENTION_MS, 1",
         "KAFKA_CFG_NUM_PARTITIONS, many",
         "KAFKA_CFG_NODE_ID, 0",
+        "ALLOW_PLAINTEXT_LISTENER, yes",
         "KAFKA_CFG_LISTENERS, PLAINTEXT://:1",
         "KAFKA_CFG_LOG_DIRS, /elsewhere",
         "KAFKA_CFG_PROCESS_ROLES, controller",
@@ -145,30 +146,20 @@ final class ImageDirectoryTest {
         "KAFKA_PRODUCER_ID_EXPIRATION_MS, 1",
         "KAFKA_LOG_CLEANER_ENABLE, false"
     })
-    void afterAnUpgradeAFormerlyIgnoredVariableIsOnlyAFinding(String name, String value)
+    void afterAnUpgradeAFormerlyIgnoredVariableStopsTheStart(String name, String value)
             throws IOException {
         container.write("var/lib/mlog/raft/log", "");
-        var without = start("").settings();
 
-        var with = start("ALLOW_PLAINTEXT_LISTENER=yes " + name + "=" + value).settings();
-
-        assertThat(Settings.all())
-                .allSatisfy(each -> assertThat(with.textOf(each)).isEqualTo(without.textOf(each)));
-        assertThat(with.newVariables()).isEmpty();
-        assertThat(with.ignored()).singleElement().asString().contains(name);
+        assertThatThrownBy(() -> start(name + "=" + value)).hasMessageContaining(name);
     }
 
     @Test
-    void afterAnUpgradeAMountedFileIsNotRead() throws IOException {
+    void afterAnUpgradeAMountedFileStopsTheStart() throws IOException {
         container.write("own/raft/log", "");
         Path file = container.write("mnt/shared/config/server.properties", "\0");
 
-        var read = container.translate("", "--data-dir", path("own").toString());
-
-        assertThat(read.config().settings().ignored())
-                .singleElement()
-                .asString()
-                .contains(file.toString());
+        assertThatThrownBy(() -> container.translate("", "--data-dir", path("own").toString()))
+                .hasMessageContainingAll(file.toString(), "MLOG_ALL_KAFKA_VARIABLES=true");
     }
 
     @Test
@@ -184,16 +175,13 @@ final class ImageDirectoryTest {
     }
 
     @Test
-    void aPlaceholderPasswordIsAClusterKeyOnlyAfterAnUpgrade() throws IOException {
+    void aPlaceholderPasswordIsNoClusterKeyEvenAfterAnUpgrade() throws IOException {
         String variables = "SASL THREE KAFKA_SASL_JAAS_CONFIG=password=_";
         assertThatThrownBy(() -> start(variables)).hasMessageContaining("MLOG_CLUSTER_KEY");
 
         container.write("var/lib/mlog/raft/log", "");
 
-        assertThat(start(variables).settings().ignored())
-                .singleElement()
-                .asString()
-                .contains("easy to guess");
+        assertThatThrownBy(() -> start(variables)).hasMessageContaining("MLOG_CLUSTER_KEY");
     }
 
     /** Leaves the files that a broker's start leaves. */
