@@ -31,8 +31,6 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
-import io.mlog.services.cluster.AdvertisedAddresses;
-import io.mlog.services.memory.RegisteredBudgets;
 import io.mlog.services.runtime.Retry;
 import io.mlog.services.text.ReleasedErrors;
 import io.mlog.storage.DataDirectory;
@@ -451,10 +449,9 @@ record BrokerRegistration(
                 start.rpcAddress(),
                 start.raftAddress(),
                 start.node().rack().orElse(null),
-                RegisteredBudgets.appendTo(
-                        AdvertisedAddresses.appendTo(
-                                Version.VERSION, start.ports().registeredGossipPort()),
-                        start.memoryBudgetBytes()));
+                Version.VERSION,
+                start.ports().registeredGossipPort(),
+                start.memoryBudgetBytes());
     }
 
     private static CommandResult.Done done(CommandResult result) throws IOException {

@@ -87,7 +87,7 @@ final class ClusterParticipation implements Feature {
                                 WatchTimes.DEFAULTS.withElectionWait(electionWaitMs),
                                 ownTopicReplicas,
                                 schemasTopic,
-                                hold::limit,
+                                hold::nextStep,
                                 ClusterParticipation::monotonicMs,
                                 closing.begun(workers.timer("mlog-controller"))));
         VoterReconciler voters =

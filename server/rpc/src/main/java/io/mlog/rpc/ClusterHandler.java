@@ -19,7 +19,6 @@ import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.InitProducer;
 import io.mlog.services.Services;
 import io.mlog.services.cluster.BrokerService;
-import io.mlog.services.memory.RegisteredBudgets;
 import io.mlog.services.security.Caller;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -176,7 +175,7 @@ final class ClusterHandler {
                 broker.id(),
                 nodes.address(broker.id()).orElse(broker.rpcAddress()),
                 state(broker),
-                RegisteredBudgets.versionOf(broker),
+                broker.version(),
                 voter ? List.of("broker", "voter") : List.of("broker"),
                 counts.replicas(),
                 counts.leads(),

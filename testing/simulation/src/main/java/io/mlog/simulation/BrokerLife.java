@@ -254,7 +254,7 @@ final class BrokerLife {
                         settings.watchTimes(),
                         3,
                         "_schemas",
-                        _ -> MetadataLevel.NEWEST,
+                        _ -> Optional.empty(),
                         machines.scheduler()::nowMs,
                         lifetime);
         this.balancer =

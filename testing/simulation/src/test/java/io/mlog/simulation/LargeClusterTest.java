@@ -30,7 +30,6 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.scale.Scale;
 import io.mlog.services.memory.MemoryBudget;
-import io.mlog.services.memory.RegisteredBudgets;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -175,9 +174,6 @@ class LargeClusterTest {
     private void start(int id) {
         String suffix = image().topicsByName().isEmpty() ? " a first broker" : " a broker";
         HostPort address = new HostPort("127.0.0.1", id);
-        String version =
-                RegisteredBudgets.appendTo(
-                        MetadataLevel.told("0.2.0", "abc"), MemoryBudget.forHeap(1L << 30));
         apply(
                 "register" + suffix,
                 new MetadataCommand.RegisterBroker(
@@ -188,7 +184,9 @@ class LargeClusterTest {
                         address,
                         address,
                         "rack-" + id % RACKS,
-                        version));
+                        MetadataLevel.told("1", "abc"),
+                        0,
+                        MemoryBudget.forHeap(1L << 30)));
         apply("unfence" + suffix, new MetadataCommand.UnfenceBroker(id, boot(id), List.of()));
     }
 

@@ -23,8 +23,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private static final long IDLE_LOOK_MS = 1000;
 
     private final MetadataLog log;
-    private final ToIntFunction<MetadataImage> levelLimit;
+    private final Function<MetadataImage, Optional<MetadataCommand>> upgradeStep;
     private final MetadataQuorum quorum;
     private final Probe probe;
     private final WatchTimes times;
@@ -69,7 +69,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
      * A controller that waits for leadership; register it with {@link MetadataQuorum#listen}.
      *
      * @param ownTopicReplicas wanted replicas of partitions of the brokers' internal topics
-     * @param levelLimit the highest metadata version that the operator allows
+     * @param upgradeStep see {@link UpgradeHold#nextStep}
      * @param monotonicMs a clock in ms that only rises
      * @param timer runs the controller's tasks, one at a time: its thread
      */
@@ -80,11 +80,11 @@ public final class Controller implements QuorumListener, AutoCloseable {
             WatchTimes times,
             int ownTopicReplicas,
             String schemasTopic,
-            ToIntFunction<MetadataImage> levelLimit,
+            Function<MetadataImage, Optional<MetadataCommand>> upgradeStep,
             LongSupplier monotonicMs,
             Timer timer) {
         this.log = log;
-        this.levelLimit = levelLimit;
+        this.upgradeStep = upgradeStep;
         this.quorum = quorum;
         this.probe = probe;
         this.times = times;
@@ -142,7 +142,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
                         times.electionWaitMs(),
                         ownTopicReplicas,
                         schemasTopic,
-                        levelLimit,
+                        upgradeStep,
                         this::execute,
                         nowMs());
         LOG.info("this broker is the controller in term {}", term);

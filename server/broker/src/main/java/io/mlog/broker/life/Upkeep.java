@@ -6,7 +6,6 @@ import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ElectLeaders;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
-import io.mlog.core.metadata.command.MetadataCommand.RaiseLevel;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.FromImage;
@@ -20,9 +19,10 @@ import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,7 @@ final class Upkeep {
     private static final int ELECTIONS_AT_ONCE = 100;
 
     private final MetadataLog log;
-    private final ToIntFunction<MetadataImage> levelLimit;
+    private final Function<MetadataImage, Optional<MetadataCommand>> upgradeStep;
     private final Executor thread;
     private final ElectionWait wait;
     private final MissingCopies copies;
@@ -74,7 +74,7 @@ final class Upkeep {
      * Starts when this node begins to lead the metadata.
      *
      * @param ownTopicReplicas wanted replicas of partitions of the brokers' internal topics
-     * @param levelLimit the highest metadata version that the operator allows
+     * @param upgradeStep see {@link UpgradeHold#nextStep}
      * @param thread runs tasks on the controller's thread
      */
     Upkeep(
@@ -82,11 +82,11 @@ final class Upkeep {
             long electionWaitMs,
             int ownTopicReplicas,
             String schemasTopic,
-            ToIntFunction<MetadataImage> levelLimit,
+            Function<MetadataImage, Optional<MetadataCommand>> upgradeStep,
             Executor thread,
             long nowMs) {
         this.log = log;
-        this.levelLimit = levelLimit;
+        this.upgradeStep = upgradeStep;
         this.thread = thread;
         this.wait = new ElectionWait(electionWaitMs);
         this.copies = new MissingCopies(ownTopicReplicas, schemasTopic);
@@ -117,17 +117,15 @@ final class Upkeep {
     }
 
     private void raiseLevel(MetadataImage image) {
-        int known =
-                Math.min(
-                        MetadataLevel.knownToAll(image.brokers().values()),
-                        levelLimit.applyAsInt(image));
-        if (known > image.level()) {
-            LOG.info(
-                    "all brokers support metadata version {}: upgrading the cluster from version {}",
-                    known,
-                    image.level());
-            submit(Duty.LEVEL, new RaiseLevel(known));
-        }
+        upgradeStep
+                .apply(image)
+                .ifPresent(step -> {
+                    LOG.info(
+                            "upgrading the cluster from metadata version {}: {}",
+                            image.level(),
+                            step);
+                    submit(Duty.LEVEL, step);
+                });
     }
 
     private void electLongestLogs(MetadataImage image, long nowMs) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.replica.RealTimer;
 import io.mlog.broker.topics.InMemoryMetadataLog;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.LiveConfig;
 import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -19,6 +21,7 @@ import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +51,7 @@ final class ControllerTest {
                     new WatchTimes(1000, 5, 200, 300, 100, 300),
                     3,
                     "_schemas",
-                    _ -> MetadataLevel.NEWEST,
+                    new UpgradeHold(new LiveConfig(BrokerConfig.ofFlags()), log::image)::nextStep,
                     () -> System.nanoTime() / 1_000_000,
                     timer);
 
@@ -129,7 +132,7 @@ final class ControllerTest {
                         WatchTimes.DEFAULTS,
                         3,
                         "_schemas",
-                        _ -> 2,
+                        _ -> Optional.empty(),
                         time::nowMs,
                         time)) {
             paused.leadershipChanged(quorum.lead(2));

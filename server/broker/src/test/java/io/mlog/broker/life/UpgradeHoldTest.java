@@ -6,6 +6,7 @@ import io.mlog.config.BrokerConfig;
 import io.mlog.config.LiveConfig;
 import io.mlog.config.Settings;
 import io.mlog.core.metadata.MetadataMachine;
+import io.mlog.core.metadata.balance.BalanceMode;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
@@ -14,8 +15,11 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.HostPort;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UpgradeHoldTest {
     private static final String NAME = Settings.MAX_METADATA_VERSION.name();
@@ -67,9 +71,35 @@ class UpgradeHoldTest {
         assertThat(UpgradeHold.toStore(machine.image(), startedWith("12"))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"8, auto, advise, ADVISE", "8, on, , ON", "8, off, , OFF", "9, auto, , ON"})
+    void theBalancerKeepsItsModeAtVersion13(
+            int bootstrapped, String flag, @Nullable String stored, BalanceMode mode) {
+        MetadataMachine cluster = new MetadataMachine(MetadataImage.EMPTY);
+        cluster.apply(1, new MetadataCommand.CreateCluster("c", bootstrapped));
+        cluster.apply(2, new MetadataCommand.RaiseLevel(MetadataLevel.OLDEST));
+        HostPort address = new HostPort("127.0.0.1", 1);
+        cluster.apply(
+                3,
+                new MetadataCommand.RegisterBroker(
+                        "a", "a", 1, null, address, address, null, MetadataLevel.told("1", "")));
+        LiveConfig live = new LiveConfig(BrokerConfig.ofFlags("--balance", flag));
+        UpgradeHold hold = new UpgradeHold(live, cluster::image);
+
+        for (int index = 4; index <= 5; index++) {
+            long next = index;
+            hold.nextStep(cluster.image()).ifPresent(step -> cluster.apply(next, step));
+        }
+
+        MetadataImage image = cluster.image();
+        live.follow(image, 1);
+        assertThat(image.level()).isEqualTo(MetadataLevel.NEWEST);
+        assertThat(image.configs(ConfigOwner.ALL_BROKERS).get("balance")).isEqualTo(stored);
+        assertThat(live.now().balance().mode().in(image)).isEqualTo(mode);
+    }
+
     private int limit() {
-        return new UpgradeHold(new LiveConfig(startedWith("0")), machine::image)
-                .limit(machine.image());
+        return UpgradeHold.limit(new LiveConfig(startedWith("0")), machine.image());
     }
 
     private static BrokerConfig startedWith(String hold) {

@@ -13,6 +13,7 @@ import io.mlog.model.TopicIdPartition;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,8 @@ final class UpkeepTest {
                                         new MetadataCommand.IsrChange(
                                                 new TopicIdPartition(TOPIC, i), both))
                                 .toList()));
-        Upkeep upkeep = new Upkeep(log, 1000, 3, "_schemas", _ -> 0, Runnable::run, 0);
+        Upkeep upkeep =
+                new Upkeep(log, 1000, 3, "_schemas", _ -> Optional.empty(), Runnable::run, 0);
 
         assertThat(IntStream.of(4900, 5000, 5400, 5500, 6000).mapToLong(ms -> returned(upkeep, ms)))
                 .containsExactly(0L, 100L, 100L, 200L, 250L);

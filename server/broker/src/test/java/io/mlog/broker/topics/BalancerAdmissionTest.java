@@ -9,7 +9,6 @@ import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.memory.RegisteredBudgets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,10 +24,10 @@ class BalancerAdmissionTest {
         submit(new MetadataCommand.CreateCluster("c"));
         for (int id = 1; id <= 3; id++) {
             HostPort address = new HostPort("host", id);
-            String version = RegisteredBudgets.appendTo("0.2.0", id == 2 ? 100_000_000 : 1);
+            long budget = id == 2 ? 100_000_000 : 1;
             submit(
                     new MetadataCommand.RegisterBroker(
-                            "node-" + id, "disk", 1, null, address, address, null, version));
+                            "node-" + id, "disk", 1, null, address, address, null, "1", 0, budget));
             submit(new MetadataCommand.UnfenceBroker(id, 1, List.of()));
         }
         submit(new MetadataCommand.CreateTopic("t", ID, -1, -1, List.of(List.of(1)), Map.of()));

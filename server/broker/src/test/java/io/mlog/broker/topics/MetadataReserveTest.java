@@ -10,7 +10,6 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.model.HostPort;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
-import io.mlog.services.memory.RegisteredBudgets;
 import io.mlog.services.topics.NewTopic;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,9 @@ class MetadataReserveTest {
                                 address,
                                 address,
                                 null,
-                                RegisteredBudgets.appendTo("0.2.0", 10_000_000)))
+                                "1",
+                                0,
+                                10_000_000))
                 .join();
         log.submit(new MetadataCommand.UnfenceBroker(1, 1, List.of())).join();
     }

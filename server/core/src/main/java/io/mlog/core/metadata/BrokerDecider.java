@@ -137,7 +137,11 @@ final class BrokerDecider {
                 command.raftAddress(),
                 command.rack(),
                 command.version(),
+                command.gossipPort(),
+                command.budgetBytes(),
                 true,
+                false,
+                false,
                 false);
     }
 

@@ -21,7 +21,6 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.cluster.BalanceService;
-import io.mlog.services.memory.RegisteredBudgets;
 import io.mlog.services.runtime.Timer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -182,7 +181,7 @@ public final class Balancer implements QuorumListener, AutoCloseable {
     private static boolean hasMixedVersions(MetadataImage image) {
         return image.brokers().values().stream()
                         .filter(BrokerImage::active)
-                        .map(RegisteredBudgets::versionOf)
+                        .map(BrokerImage::version)
                         .distinct()
                         .count()
                 > 1;

@@ -1,10 +1,14 @@
 package io.mlog.core.metadata.balance;
 
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 
 /** What the controller does with the plan. Leaving brokers are drained in every mode. */
 public enum BalanceMode {
-    /** {@link #ON}, except in an upgraded cluster, whose explicit assignments are not pinned. */
+    /**
+     * {@link #ON}. Below metadata version 13 it is {@link #ADVISE} in a cluster whose early
+     * explicit assignments are not pinned; the raise stores that mode as a setting.
+     */
     AUTO,
     /** Carries out the plan. */
     ON,
@@ -18,6 +22,8 @@ public enum BalanceMode {
         if (this != AUTO) {
             return this;
         }
-        return image.balance().sinceBootstrap() ? ON : ADVISE;
+        return image.level() >= MetadataLevel.EXPLICIT_BALANCE || image.balance().sinceBootstrap()
+                ? ON
+                : ADVISE;
     }
 }

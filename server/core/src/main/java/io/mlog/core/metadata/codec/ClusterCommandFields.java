@@ -11,6 +11,7 @@ import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataCommand.UnfenceBroker;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 
@@ -41,19 +42,29 @@ final class ClusterCommandFields {
         out.putAddress(c.rpcAddress());
         out.putAddress(c.raftAddress());
         out.putOptional(c.rack(), out::putText);
-        out.putText(c.version());
+        out.putText(new VersionText(c.version(), c.gossipPort(), c.budgetBytes()).text());
     }
 
     static RegisterBroker takeRegistration(FieldReader in) {
+        String nodeId = in.takeText();
+        String directoryId = in.takeText();
+        long bootEpoch = in.takeLong();
+        HostPort client = in.takeOptional(in::takeAddress);
+        HostPort rpc = in.takeAddress();
+        HostPort raft = in.takeAddress();
+        String rack = in.takeOptional(in::takeText);
+        VersionText text = VersionText.parse(in.takeText());
         return new RegisterBroker(
-                in.takeText(),
-                in.takeText(),
-                in.takeLong(),
-                in.takeOptional(in::takeAddress),
-                in.takeAddress(),
-                in.takeAddress(),
-                in.takeOptional(in::takeText),
-                in.takeText());
+                nodeId,
+                directoryId,
+                bootEpoch,
+                client,
+                rpc,
+                raft,
+                rack,
+                text.version(),
+                text.gossipPort(),
+                text.budgetBytes());
     }
 
     static void put(UnfenceBroker c, FieldWriter out) {

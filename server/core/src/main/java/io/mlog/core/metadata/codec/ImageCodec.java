@@ -19,6 +19,7 @@ import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.ReplicaLog;
 import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.HostPort;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,8 @@ import java.util.zip.CRC32C;
  * replicas and the reported logs, 3 both. Below level 3 it is 0 or 1. From level 9 on, 4 is added
  * for a pinned partition and 8 if the goal of a move follows, and a broker ends with a byte that
  * says whether it is leaving. From level 13 on, a partition's byte has 16 for a chosen replication
- * factor, or 32 for an automatic one.
+ * factor, or 32 for an automatic one, and a broker's version is followed by its gossip port (4) and
+ * its memory budget (8), which were a part of the {@link VersionText}.
  *
  * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs, and a broker has one
  * more byte that says whether it is lost. The {@link LinkFields} come next, and from level 12 on
@@ -301,7 +303,15 @@ public final class ImageCodec {
         out.putAddress(broker.rpcAddress());
         out.putAddress(broker.raftAddress());
         out.putOptional(broker.rack(), out::putText);
-        out.putText(broker.version());
+        if (level >= MetadataLevel.BROKER_FIELDS) {
+            out.putText(broker.version());
+            out.putInt(broker.gossipPort());
+            out.putLong(broker.budgetBytes());
+        } else {
+            out.putText(
+                    new VersionText(broker.version(), broker.gossipPort(), broker.budgetBytes())
+                            .text());
+        }
         out.putByte(broker.fenced() ? 1 : 0);
         out.putByte(broker.shuttingDown() ? 1 : 0);
         if (level >= MetadataLevel.BALANCING) {
@@ -313,16 +323,30 @@ public final class ImageCodec {
     }
 
     private static BrokerImage takeBroker(int level, FieldReader in) {
+        int id = in.takeInt();
+        String nodeId = in.takeText();
+        String directoryId = in.takeText();
+        long bootEpoch = in.takeLong();
+        HostPort client = in.takeOptional(in::takeAddress);
+        HostPort rpc = in.takeAddress();
+        HostPort raft = in.takeAddress();
+        String rack = in.takeOptional(in::takeText);
+        VersionText text =
+                level >= MetadataLevel.BROKER_FIELDS
+                        ? new VersionText(in.takeText(), in.takeInt(), in.takeLong())
+                        : VersionText.parse(in.takeText());
         return new BrokerImage(
-                in.takeInt(),
-                in.takeText(),
-                in.takeText(),
-                in.takeLong(),
-                in.takeOptional(in::takeAddress),
-                in.takeAddress(),
-                in.takeAddress(),
-                in.takeOptional(in::takeText),
-                in.takeText(),
+                id,
+                nodeId,
+                directoryId,
+                bootEpoch,
+                client,
+                rpc,
+                raft,
+                rack,
+                text.version(),
+                text.gossipPort(),
+                text.budgetBytes(),
                 in.takeFlag(),
                 in.takeFlag(),
                 level >= MetadataLevel.BALANCING && in.takeFlag(),

@@ -3,6 +3,7 @@ package io.mlog.core.metadata.command;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceProgress;
+import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -72,6 +73,7 @@ public sealed interface MetadataCommand {
      * @param rpcAddress where other brokers reach it
      * @param raftAddress where its Raft transport listens
      * @param rack null for none
+     * @param gossipPort see {@link BrokerImage#gossipPort}
      */
     record RegisterBroker(
             String nodeId,
@@ -81,8 +83,33 @@ public sealed interface MetadataCommand {
             HostPort rpcAddress,
             HostPort raftAddress,
             @Nullable String rack,
-            String version)
-            implements MetadataCommand {}
+            String version,
+            int gossipPort,
+            long budgetBytes)
+            implements MetadataCommand {
+        /** A registration without a port or budget. */
+        public RegisterBroker(
+                String nodeId,
+                String directoryId,
+                long bootEpoch,
+                @Nullable HostPort clientAddress,
+                HostPort rpcAddress,
+                HostPort raftAddress,
+                @Nullable String rack,
+                String version) {
+            this(
+                    nodeId,
+                    directoryId,
+                    bootEpoch,
+                    clientAddress,
+                    rpcAddress,
+                    raftAddress,
+                    rack,
+                    version,
+                    BrokerImage.UNREGISTERED,
+                    BrokerImage.UNREGISTERED);
+        }
+    }
 
     /**
      * Lets a registered broker lead. It becomes leader of the leaderless partitions in whose ISR it

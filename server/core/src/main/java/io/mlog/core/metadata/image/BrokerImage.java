@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param raftAddress where its Raft transport listens
  * @param rack for placement, null when none
  * @param version of mlog that registered
+ * @param gossipPort for clients of the gossip port; 0 if they get the address of the client port
+ * @param budgetBytes the size of its memory budget
  * @param fenced registered, but may not lead, and is in an ISR only as its last member
  * @param shuttingDown this boot is stopping: it gets no leadership and no new replica
  * @param leaving the broker is being decommissioned; the mark survives its restarts
@@ -31,12 +33,16 @@ public record BrokerImage(
         HostPort raftAddress,
         @Nullable String rack,
         String version,
+        int gossipPort,
+        long budgetBytes,
         boolean fenced,
         boolean shuttingDown,
         boolean leaving,
         boolean lost) {
+    /** The port or budget of a broker whose release registered none. */
+    public static final int UNREGISTERED = -1;
 
-    /** A broker that is not being decommissioned. */
+    /** A broker without a port or budget, which is not being decommissioned. */
     public BrokerImage(
             int id,
             String nodeId,
@@ -59,6 +65,8 @@ public record BrokerImage(
                 raftAddress,
                 rack,
                 version,
+                UNREGISTERED,
+                UNREGISTERED,
                 fenced,
                 shuttingDown,
                 false,
@@ -107,6 +115,8 @@ public record BrokerImage(
                 raftAddress,
                 rack,
                 version,
+                gossipPort,
+                budgetBytes,
                 nowFenced,
                 nowShuttingDown,
                 nowLeaving,
