@@ -32,7 +32,6 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import io.mlog.services.runtime.Retry;
-import io.mlog.services.text.ReleasedErrors;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryIdentity;
 import java.io.IOException;
@@ -304,8 +303,7 @@ record BrokerRegistration(
         CommandResult registered =
                 untilDone(start, metadata, () -> log.submit(registration(start)), clusterMembers);
         while (registered instanceof CommandResult.Refused refused
-                && (refused.code() == ErrorCode.NOT_READY
-                        || ReleasedErrors.isClusterNotCreated(refused.message()))) {
+                && refused.code() == ErrorCode.NOT_READY) {
             // The first node has announced the cluster and has not yet created it.
             TimeUnit.MILLISECONDS.sleep(RETRY.delayMs(1));
             registered =

@@ -68,11 +68,6 @@ public interface ParsedSchema {
      */
     List<Incompatibility> problemsReading(ParsedSchema writer, boolean readerIsNew);
 
-    /** A construct of the schema or its references that requires metadata version 11. */
-    default Optional<String> newSyntax() {
-        return Optional.empty();
-    }
-
     /** Why {@link #validate} cannot decide for this schema, such as an unsupported pattern. */
     default Optional<String> validationObstacle() {
         return Optional.empty();

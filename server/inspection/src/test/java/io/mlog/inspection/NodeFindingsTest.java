@@ -146,13 +146,6 @@ final class NodeFindingsTest {
     }
 
     @Test
-    void anOlderBrokerIsReportedAsPartlyChecked() {
-        broker.register(2, "host-2", "0.1", false);
-
-        assertThat(sentence()).startsWith("n2 was only partly checked");
-    }
-
-    @Test
     void theRisksOfAStopIncludeTheQuorumLeadersAndMinIsr() {
         broker.offlineNodes.add("n3");
         broker.addPartition("bills", 1, ALL, List.of(1));

@@ -20,6 +20,7 @@ class ProducerIdsTest {
 
     @Test
     void noIdIsGivenTwiceWhateverRestarts() {
+        log.submit(new MetadataCommand.CreateCluster("c")).join();
         Set<Long> given = new HashSet<>();
         for (int life = 0; life < 3; life++) {
             ProducerIds ids = new ProducerIds(log);

@@ -45,7 +45,7 @@ final class BrokerDecider {
     static Decision register(MetadataImage image, RegisterBroker command) {
         checkNames(command);
         if (image.clusterId().isEmpty()) {
-            // Released brokers recognize this error by the end of its message.
+
             throw new MlogException(
                     ErrorCode.NOT_READY,
                     "node %s cannot register: the cluster has not been founded"

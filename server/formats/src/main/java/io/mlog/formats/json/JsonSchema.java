@@ -29,7 +29,6 @@ public final class JsonSchema implements ParsedSchema {
     private final List<Import> imports;
     private final Subschema root;
     private final Optional<String> obstacle;
-    private final Optional<String> newSyntax;
     private final long heapBytes;
 
     /** Enough to apply the whole schema to each value of a record. */
@@ -41,7 +40,6 @@ public final class JsonSchema implements ParsedSchema {
         this.canonical = SchemaText.compact(json);
         this.imports = List.copyOf(imports);
         this.obstacle = graph.patterns.obstacle();
-        this.newSyntax = Optional.ofNullable(graph.newSyntax);
         this.stepsPerByte = (long) STEPS_PER_BYTE + graph.stepsPerByte();
         long chars = canonical.length();
         for (Import each : imports) {
@@ -114,11 +112,6 @@ public final class JsonSchema implements ParsedSchema {
         return canonical.equals(writer.canonical) && imports.equals(writer.imports)
                 ? List.of()
                 : Comparison.run(root, writer.root, policy, readerIsNew);
-    }
-
-    @Override
-    public Optional<String> newSyntax() {
-        return newSyntax;
     }
 
     @Override

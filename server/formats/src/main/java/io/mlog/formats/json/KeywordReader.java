@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,6 @@ final class KeywordReader {
     private final Draft draft;
     private final Subschema schema;
     private final Patterns patterns;
-    private final Consumer<String> newSyntax;
     private final Function<Place, Subschema> children;
 
     KeywordReader(
@@ -29,13 +27,11 @@ final class KeywordReader {
             Draft draft,
             Subschema schema,
             Patterns patterns,
-            Consumer<String> newSyntax,
             Function<Place, Subschema> children) {
         this.place = place;
         this.draft = draft;
         this.schema = schema;
         this.patterns = patterns;
-        this.newSyntax = newSyntax;
         this.children = children;
     }
 
@@ -212,11 +208,7 @@ final class KeywordReader {
 
     /** The meta-schemas forbid an empty tuple or anyOf, but Zod writes both. */
     private List<Subschema> possiblyEmpty(Place value) {
-        if (!value.items().isEmpty()) {
-            return list(value);
-        }
-        newSyntax.accept("an empty list of subschemas");
-        return List.of();
+        return value.items().isEmpty() ? List.of() : list(value);
     }
 
     private List<Subschema> list(Place value) {

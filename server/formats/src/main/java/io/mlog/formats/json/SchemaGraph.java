@@ -57,9 +57,6 @@ final class SchemaGraph {
 
     final Patterns patterns = new Patterns();
 
-    /** See {@link JsonSchema#newSyntax}. */
-    @Nullable String newSyntax;
-
     private final List<Document> documents = new ArrayList<>();
     private final Map<String, Resource> imported = new HashMap<>();
     private final Map<Subschema, Place> places = new LinkedHashMap<>();
@@ -208,7 +205,6 @@ final class SchemaGraph {
                         resource.draft,
                         onlyRef ? new Subschema(Map.of()) : schema,
                         patterns,
-                        syntax -> newSyntax = syntax,
                         child -> subschema(child, resource, depth + 1))
                 .read();
         schema.hasDefault = place.json.has("default");
@@ -293,7 +289,6 @@ final class SchemaGraph {
      * draft. Many schemas use draft 4's {@code id} without naming that draft.
      */
     private @Nullable Subschema labelled(Document document, String label) {
-        newSyntax = "a reference to an ID or anchor of another draft";
         Resource root = document.unsearched;
         if (root != null) {
             document.unsearched = null;

@@ -19,14 +19,12 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.Limits;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -46,29 +44,6 @@ final class FileRules {
     /** Whether the field declares its message. In editions, a group is only an encoding. */
     static boolean isGroup(FieldDescriptor field) {
         return field.getType() == GROUP && !Editions.usedBy(field.getFile().toProto());
-    }
-
-    /** See {@link ProtobufSchema#newSyntax}. */
-    static Optional<String> newSyntax(FileDescriptor file) {
-        if (Editions.usedBy(file.toProto())) {
-            return Optional.of("a Protobuf edition");
-        }
-        List<FieldDescriptor> fields = new ArrayList<>(file.getExtensions());
-        for (Descriptor message : MessageTypes.declaredIn(file)) {
-            fields.addAll(message.getFields());
-            fields.addAll(message.getExtensions());
-        }
-        return fields.stream()
-                .filter(field -> isGroup(field) && (field.isExtension() || !hasOnlyFields(field)))
-                .findFirst()
-                .map(_ -> "a group that is an extension or has more than plain fields");
-    }
-
-    private static boolean hasOnlyFields(FieldDescriptor group) {
-        DescriptorProto body = group.getMessageType().toProto();
-        return !group.toProto().hasOptions()
-                && group.getJsonName().equals(Literals.camelCase(group.getName()))
-                && body.toBuilder().clearName().clearField().getAllFields().isEmpty();
     }
 
     /** Checks what must be right before the imports are loaded. */

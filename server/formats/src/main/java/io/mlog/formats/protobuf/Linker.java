@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Turns one schema and the files that it imports into linked descriptors. Used once. */
@@ -29,7 +28,6 @@ final class Linker {
     private final SchemaBudget budget = new SchemaBudget();
     private final MessageTypes standardOptions = new MessageTypes(List.of());
     private boolean failedImportIsNamed;
-    private Optional<String> newSyntax = Optional.empty();
 
     /** A schema's own file, all files including that one, and the options that are only text. */
     record Linked(
@@ -37,7 +35,6 @@ final class Linker {
             List<FileDescriptor> files,
             OptionEncoder options,
             Set<String> explicitEntries,
-            Optional<String> newSyntax,
             long heapBytes) {
         String print(Purpose purpose, boolean sorted) {
             boolean editions = Editions.usedBy(file.toProto());
@@ -82,8 +79,7 @@ final class Linker {
     }
 
     private Linked result(FileDescriptor file, OptionEncoder options, Set<String> explicitEntries) {
-        return new Linked(
-                file, filesWith(file), options, explicitEntries, newSyntax, budget.heapBytes());
+        return new Linked(file, filesWith(file), options, explicitEntries, budget.heapBytes());
     }
 
     private List<FileDescriptor> filesWith(FileDescriptor root) {
@@ -103,7 +99,6 @@ final class Linker {
         count(proto);
         FileDescriptor file = build(name, proto, imports);
         FileRules.check(file);
-        newSyntax = newSyntax.or(() -> FileRules.newSyntax(file));
         return file;
     }
 
@@ -113,9 +108,6 @@ final class Linker {
             file = registered.containsKey(name) ? null : WellKnownFiles.compiled(name);
             file = file != null ? file : parseImport(name);
             linked.put(name, file);
-            if (!registered.containsKey(name) && name.endsWith("_features.proto")) {
-                newSyntax = Optional.of("the built-in file " + name);
-            }
         }
         return file;
     }

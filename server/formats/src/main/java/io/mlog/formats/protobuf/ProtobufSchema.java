@@ -101,11 +101,6 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
-    public Optional<String> newSyntax() {
-        return linked.newSyntax();
-    }
-
-    @Override
     public Set<String> explicitMapEntries() {
         return SourcePrinter.entriesToKeep(linked).stream()
                 .map(Descriptor::getFullName)

@@ -15,10 +15,7 @@ final class ShareAnswers {
     private final Descriptions descriptions;
     private final ShareOffsets offsets;
 
-    ShareAnswers(
-            ShareHeartbeats heartbeats,
-            Descriptions descriptions,
-            ShareOffsets offsets) {
+    ShareAnswers(ShareHeartbeats heartbeats, Descriptions descriptions, ShareOffsets offsets) {
         this.heartbeats = heartbeats;
         this.descriptions = descriptions;
         this.offsets = offsets;

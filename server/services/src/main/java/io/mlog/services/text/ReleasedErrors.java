@@ -10,18 +10,12 @@ import java.util.regex.Pattern;
  * change. Give a new error a code instead.
  */
 public final class ReleasedErrors {
-    /** The end of a controller's error for a broker that registers before the cluster exists. */
-    public static final String CLUSTER_NOT_CREATED = "the cluster has not been founded";
 
     private ReleasedErrors() {}
 
     /** The first invalid record of a rejected batch, counted from 0. */
     public record InvalidRecord(int index, String reason) {
         private static final Pattern WORDING = Pattern.compile("\\brecord (\\d{1,9}): ");
-    }
-
-    public static boolean isClusterNotCreated(String message) {
-        return message.endsWith(CLUSTER_NOT_CREATED);
     }
 
     /** Whether a record was not decoded because the broker's schema registry is off. */

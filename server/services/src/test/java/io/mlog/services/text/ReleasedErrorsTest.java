@@ -9,10 +9,6 @@ class ReleasedErrorsTest {
     @Test
     void theErrorsOfReleasedBrokersAreRecognized() {
         assertThat(
-                        ReleasedErrors.isClusterNotCreated(
-                                "node node-1 cannot register: the cluster has not been founded"))
-                .isTrue();
-        assertThat(
                         ReleasedErrors.isRegistryOff(
                                 "the schema registry is off on this broker (schema-registry=off)"))
                 .isTrue();
@@ -26,7 +22,6 @@ class ReleasedErrorsTest {
     void otherErrorsAreNotRecognized() {
         String other = "the schema registry has no schemas";
 
-        assertThat(ReleasedErrors.isClusterNotCreated(other)).isFalse();
         assertThat(ReleasedErrors.isRegistryOff(other)).isFalse();
         assertThat(ReleasedErrors.invalidRecord(other)).isEmpty();
     }

@@ -78,7 +78,7 @@ class RestoredSettingsTest {
     }
 
     @Test
-    void theAuthorOfADeadLetterConfigIsRestoredOnlyWithItAndNotIntoAnOlderVersion() {
+    void theAuthorOfADeadLetterConfigIsRestoredOnlyWithIt() {
         ConfigOwner group = ConfigOwner.group("g");
         var source =
                 Map.of(
@@ -101,10 +101,6 @@ class RestoredSettingsTest {
         assertThat(cluster.image().configs(group))
                 .isEqualTo(
                         Map.of(TOPIC, "dlq.new", COPY, "true", authorEntry(COPY), "::1 User:bob"));
-        assertThat(RestoredSettings.configs(source, MetadataImage.EMPTY))
-                .asString()
-                .contains("dlq.old")
-                .doesNotContain("User:");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.mlog.cli.login;
 
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.cli.terminal.Contexts;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.OutputOption;
@@ -10,6 +8,8 @@ import io.mlog.cli.terminal.SavedLogin;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCaller;
 import io.mlog.protocol.DescribeSignIn;
 import io.mlog.protocol.oauth.Provider;
