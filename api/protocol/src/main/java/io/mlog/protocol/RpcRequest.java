@@ -53,7 +53,7 @@ public interface RpcRequest<R extends RpcResponse> extends Message {
 
     @Override
     default void writeFields(JsonWriter out) throws IOException {
-        MessageTable.writeFields(out, this);
+        MessageTable.writeRequest(out, this);
     }
 
     /** Maps the types on the wire to classes. */

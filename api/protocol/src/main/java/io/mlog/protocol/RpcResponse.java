@@ -17,7 +17,7 @@ public interface RpcResponse extends Message {
 
     @Override
     default void writeFields(JsonWriter out) throws IOException {
-        MessageTable.writeFields(out, this);
+        MessageTable.writeResponse(out, this);
     }
 
     /** Maps the types on the wire to classes. */
