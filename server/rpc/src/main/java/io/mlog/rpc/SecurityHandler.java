@@ -53,7 +53,8 @@ final class SecurityHandler {
                 .on(
                         CheckAccess.Request.class,
                         (request, call) ->
-                                call.answerWhenDone(security.read(), _ -> check(request)))
+                                call.answerWhenDone(
+                                        security.read(), _ -> check(request, call.caller())))
                 .on(
                         DescribeSecurity.Request.class,
                         (_, call) -> call.answer(describe(security.report())))
@@ -79,20 +80,21 @@ final class SecurityHandler {
                 .on(AlterQuota.Request.class, this::alterQuota);
     }
 
-    private CheckAccess.Response check(CheckAccess.Request request) {
-        security.requireSpelling(request.principal());
-        AccessDecision decision =
-                security.decide(
-                        attempt(
-                                request.principal(),
-                                request.host().orElse(""),
+    /** CheckAccess is ExplainAccess for a user without groups. */
+    private CheckAccess.Response check(CheckAccess.Request request, Caller caller) {
+        ExplainAccess.Response decision =
+                explain(
+                        new ExplainAccess.Request(
+                                Optional.of(request.principal()),
+                                List.of(),
+                                request.host(),
                                 request.operation(),
                                 request.resourceType(),
                                 request.name()),
-                        List.of());
+                        caller);
         return new CheckAccess.Response(
                 decision.allowed(),
-                decision.cause().name(),
+                decision.cause(),
                 decision.acl(),
                 decision.trial(),
                 decision.sentence());
