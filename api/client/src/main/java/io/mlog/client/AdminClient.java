@@ -135,6 +135,14 @@ public final class AdminClient implements AutoCloseable {
                         beforeResponse));
     }
 
+    /**
+     * Sends any request of the JSON RPC to the broker that serves it, and returns the response. A
+     * request that concerns only the receiving broker goes to one of the known brokers.
+     */
+    public <R extends RpcResponse> R call(RpcRequest<R> request) {
+        return caller.await(caller.call(request));
+    }
+
     /** Creates a topic with the cluster's defaults; it accepts records when this returns. */
     public CreateTopic.Response createTopic(String topic) {
         return change(

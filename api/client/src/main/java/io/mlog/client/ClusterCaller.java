@@ -5,6 +5,8 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.Impact;
+import io.mlog.protocol.RequestType;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.netty.channel.EventLoop;
@@ -196,6 +198,30 @@ public final class ClusterCaller implements AutoCloseable {
         return start(
                 new RetryingCall<>(
                         this, request, new Route.Coordinator(group), RetryPolicy.ALWAYS, deadline));
+    }
+
+    /** Sends the request to the destination that it declares, within the request timeout. */
+    public <R extends RpcResponse> CompletableFuture<R> call(RpcRequest<R> request) {
+        return call(request, requestDeadline());
+    }
+
+    /** Sends the request to the destination that it declares, and repeats it only if it allows. */
+    public <R extends RpcResponse> CompletableFuture<R> call(
+            RpcRequest<R> request, Deadline deadline) {
+        RequestType type = request.declaration();
+        Route route =
+                switch (type.destination()) {
+                    case ANY_BROKER, EACH_BROKER -> new Route.Any();
+                    case CONTROLLER -> new Route.Probed();
+                    case LEADER ->
+                            request.routedPartition()
+                                    .<Route>map(Route.Leader::new)
+                                    .orElseGet(Route.Any::new);
+                    case COORDINATOR -> new Route.Coordinator(request.routedGroup().orElseThrow());
+                };
+        RetryPolicy retries =
+                type.impact() == Impact.CHANGE ? RetryPolicy.IF_NOT_SENT : RetryPolicy.ALWAYS;
+        return start(new RetryingCall<>(this, request, route, retries, deadline));
     }
 
     /** Describes a topic, and remembers the leaders of its partitions. */

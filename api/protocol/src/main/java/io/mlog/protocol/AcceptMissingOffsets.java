@@ -16,7 +16,7 @@ public final class AcceptMissingOffsets {
      *
      * @param dryRun whether to plan the cutover instead of starting it
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name,

@@ -19,7 +19,7 @@ public final class AlterLink {
      * @param exclude one empty pattern removes all exclusions
      * @param resume also restarts the stopped partitions
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     public record Request(
             String name,
             @OmitDefault List<String> from,

@@ -24,7 +24,7 @@ public final class CreateLink {
      * @param acceptUnenforcedAcls whether to copy from a source that enforces ACLs although this
      *     cluster does not
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     public record Request(
             String name,
             List<String> from,

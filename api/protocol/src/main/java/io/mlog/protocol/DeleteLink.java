@@ -16,7 +16,7 @@ public final class DeleteLink {
      * @param deleteTopics whether to delete the local topics that still follow the source.
      *     Otherwise such topics fail the request.
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name, @OmitDefault boolean deleteTopics, @OmitDefault boolean dryRun)

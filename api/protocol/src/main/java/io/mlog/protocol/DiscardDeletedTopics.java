@@ -19,7 +19,7 @@ public final class DiscardDeletedTopics {
      *
      * @param entries at most 500; an entry that does not exist is ignored
      */
-    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
     @Requires.ClusterOrTopic(value = Operation.DELETE, field = "entries.topic")
     public record Request(List<Entry> entries) implements RpcRequest<Response> {
         public Request {

@@ -16,7 +16,7 @@ public final class RecopyLink {
      *
      * @param topics regular expressions for whole topic names; empty for all topics
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name, @OmitDefault List<String> topics, @OmitDefault boolean dryRun)

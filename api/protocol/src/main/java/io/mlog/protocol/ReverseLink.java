@@ -20,7 +20,7 @@ public final class ReverseLink {
      * @param sourceClusterId of the sender
      * @param connection to the sender; empty to keep that of the existing reverse link
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE, by = Sender.BROKER)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE, by = Sender.BROKER)
     public record Request(
             String clusterId,
             String sourceClusterId,

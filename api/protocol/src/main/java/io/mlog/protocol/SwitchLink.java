@@ -101,7 +101,7 @@ public final class SwitchLink {
      * @param reverse how an mlog source reaches this cluster during a rollback; by default at the
      *     advertised addresses, without TLS and credentials
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(
             String name,

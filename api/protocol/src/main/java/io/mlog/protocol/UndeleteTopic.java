@@ -24,7 +24,7 @@ public final class UndeleteTopic {
      * @param reclaimName whether the topic gets its former name, also if it is already back under
      *     another one. A topic that has the name is renamed, such as to {@code orders-displaced}.
      */
-    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.IDEMPOTENT_CHANGE)
     // The service checks CREATE on a name that it chooses.
     @Requires.Topic(Operation.READ)
     @Requires.ClusterOrTopic(value = Operation.CREATE, field = "newName")

@@ -17,7 +17,7 @@ public final class UnfenceTopics {
      *
      * @param topics names; empty for all fenced topics
      */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(
             @OmitDefault List<String> topics,
