@@ -13,7 +13,7 @@ public final class AlterAcls {
     private AlterAcls() {}
 
     /** The request. The changes are applied atomically, removals first. */
-    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE, by = Sender.CONSOLE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(@Default List<Acl> add, @Default List<Acl> remove)
             implements RpcRequest<Response> {

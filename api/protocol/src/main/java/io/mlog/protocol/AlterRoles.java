@@ -17,7 +17,7 @@ public final class AlterRoles {
      *
      * @param validateOnly whether to only check the changes
      */
-    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE, by = Sender.CONSOLE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(
             @Default List<RoleMember> add,

@@ -43,7 +43,7 @@ public final class AlterUser {
     }
 
     /** The request. The credentials replace all existing ones; an empty list deletes the user. */
-    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE, by = Sender.CONSOLE)
     @Requires.Cluster(Operation.ALTER)
     public record Request(String user, List<Salted> credentials) implements RpcRequest<Response> {
         public Request {

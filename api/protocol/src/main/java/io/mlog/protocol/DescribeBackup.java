@@ -8,7 +8,7 @@ public final class DescribeBackup {
     private DescribeBackup() {}
 
     /** The request; it has no fields. */
-    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ)
+    @Sent(to = Destination.ANY_BROKER, impact = Impact.READ, by = Sender.CONSOLE)
     @Requires.Cluster(Operation.DESCRIBE)
     public record Request() implements RpcRequest<Response> {}
 

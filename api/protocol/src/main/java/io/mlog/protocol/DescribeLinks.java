@@ -13,7 +13,7 @@ public final class DescribeLinks {
     private DescribeLinks() {}
 
     /** The request, for one link or for all. */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.READ)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.READ, by = Sender.CONSOLE)
     @Requires.Cluster(Operation.DESCRIBE)
     public record Request(Optional<String> name) implements RpcRequest<Response> {}
 

@@ -52,6 +52,19 @@ final class Envelope implements AutoCloseable {
         return new Envelope(parser, scan.id, scan.type, problem);
     }
 
+    /** Opens an object that has only the other fields, for a type that is known otherwise. */
+    static Envelope ofFields(String type, byte[] array) {
+        JsonParser parser = parser(array, 0, array.length);
+        Optional<MlogException> problem = attempt(parser::nextToken, parser);
+        if (problem.isEmpty() && !parser.isExpectedStartObjectToken()) {
+            problem =
+                    Optional.of(
+                            new MlogException(
+                                    ErrorCode.INVALID_REQUEST, "the fields must be a JSON object"));
+        }
+        return new Envelope(parser, OptionalLong.empty(), type, problem);
+    }
+
     /** The id, if it could be read. */
     OptionalLong id() {
         return id;

@@ -59,6 +59,21 @@ public final class RequestCodec {
     }
 
     /**
+     * Reads a request of this type from an object with its fields. The fields {@code id} and {@code
+     * type} are ignored.
+     *
+     * @throws MlogException INVALID_REQUEST, which names the field or the position
+     */
+    public static RpcRequest<?> decodeFields(RequestType type, byte[] json) {
+        try (Envelope envelope = Envelope.ofFields(type.name(), json)) {
+            if (envelope.problem().isPresent()) {
+                throw envelope.problem().get();
+            }
+            return envelope.read(RpcRequest.Reading::read);
+        }
+    }
+
+    /**
      * Writes the payload of a frame; {@code out} is not closed.
      *
      * @throws IOException as {@code out} throws it

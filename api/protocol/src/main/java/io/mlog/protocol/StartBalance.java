@@ -7,7 +7,7 @@ public final class StartBalance {
     private StartBalance() {}
 
     /** The request; it has no fields. */
-    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE)
+    @Sent(to = Destination.CONTROLLER, impact = Impact.IDEMPOTENT_CHANGE, by = Sender.CONSOLE)
     @Requires.Cluster(Operation.ALTER)
     public record Request() implements RpcRequest<Response> {}
 

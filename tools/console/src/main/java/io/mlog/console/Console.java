@@ -7,6 +7,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.Frame;
+import io.mlog.protocol.Impact;
+import io.mlog.protocol.RequestType;
 import io.mlog.services.http.Http;
 import io.mlog.services.http.Http.Response;
 import io.mlog.services.http.HttpSender.Permission;
@@ -23,6 +25,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +63,7 @@ public final class Console implements Pages, AutoCloseable {
     private record Route(
             Kind kind, BiFunction<Visit, Query, Object> action, Consumer<Query> permission) {}
 
+    /** The views and actions that do more than pass on one of the {@link DeclaredRequests}. */
     private static final Map<String, Route> ROUTES =
             Map.ofEntries(
                     route("visitor", Kind.READ, ClusterViews::visitor),
@@ -65,7 +71,6 @@ public final class Console implements Pages, AutoCloseable {
                     route("cluster", Kind.READ, (visit, _) -> ClusterViews.identity(visit)),
                     route("overview", Kind.READ, ClusterViews::overview),
                     route("brokers", Kind.READ, BrokerViews::brokers),
-                    route("backup", Kind.READ, (visit, _) -> visit.admin().describeBackup()),
                     route("balance", Kind.READ, (visit, _) -> BrokerViews.balance(visit)),
                     route("settings", Kind.READ, BrokerViews::settings),
                     route("topics", Kind.READ, TopicViews::list),
@@ -115,7 +120,6 @@ public final class Console implements Pages, AutoCloseable {
                     route("history", Kind.READ, Charts::read),
                     route("reassignments", Kind.READ, BrokerViews::reassignments),
                     route("transactions", Kind.READ, TransactionViews::list),
-                    route("links", Kind.READ, (visit, _) -> visit.admin().links().list()),
                     route("link", Kind.READ, LinkViews::one),
                     route("topic-link", Kind.READ, LinkViews::ofTopic),
                     route("users", Kind.READ, SecurityViews::users),
@@ -129,21 +133,12 @@ public final class Console implements Pages, AutoCloseable {
                             Kind.READ,
                             (visit, _) -> SecurityViews.certificates(visit)),
                     route("set-user", Kind.COMMAND, SecurityCommands::setUser),
-                    route("delete-user", Kind.COMMAND, SecurityCommands::deleteUser),
-                    route("add-member", Kind.COMMAND, SecurityCommands::addMember),
-                    route("remove-member", Kind.COMMAND, SecurityCommands::removeMember),
-                    route("add-acls", Kind.COMMAND, SecurityCommands::addAcls),
-                    route("remove-acls", Kind.COMMAND, SecurityCommands::removeAcls),
                     route("change-quota", Kind.COMMAND, SecurityCommands::changeQuota),
                     route("abort-transaction", Kind.COMMAND, TransactionViews::abort),
                     route("change-setting", Kind.COMMAND, ClusterCommands::changeSetting),
                     route("pause-link", Kind.COMMAND, LinkViews::pause),
                     route("resume-link", Kind.COMMAND, LinkViews::resume),
                     route("reassign", Kind.COMMAND, ClusterCommands::reassign),
-                    route(
-                            "apply-balance",
-                            Kind.COMMAND,
-                            (visit, _) -> visit.admin().startBalance()),
                     route("decommission", Kind.COMMAND, ClusterCommands::decommission),
                     route("keep-broker", Kind.COMMAND, ClusterCommands::keepBroker),
                     route("delete-records", Kind.COMMAND, Commands::deleteRecords),
@@ -194,20 +189,21 @@ public final class Console implements Pages, AutoCloseable {
 
     /** The paths that answer with data of the cluster. */
     public static Set<String> paths() {
-        return ROUTES.keySet();
+        return Stream.concat(ROUTES.keySet().stream(), DeclaredRequests.paths())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The paths that change something. */
     public static List<String> commandPaths() {
         return paths().stream()
-                .filter(path -> Objects.requireNonNull(ROUTES.get(path)).kind == Kind.COMMAND)
+                .filter(path -> Objects.requireNonNull(routeAt(path)).kind == Kind.COMMAND)
                 .toList();
     }
 
     @Override
     public Optional<Response> authorize(Http.Request request) {
         String path = request.uri().path();
-        Route route = ROUTES.get(path);
+        Route route = routeAt(path);
         if (route == null || route.kind == Kind.READ) {
             return Optional.empty();
         }
@@ -252,9 +248,20 @@ public final class Console implements Pages, AutoCloseable {
                 threads);
     }
 
+    private static @Nullable Route routeAt(String path) {
+        return DeclaredRequests.at(path).map(Console::routeOf).orElse(ROUTES.get(path));
+    }
+
+    private static Route routeOf(RequestType type) {
+        return new Route(
+                type.impact() == Impact.READ ? Kind.READ : Kind.COMMAND,
+                (visit, query) -> DeclaredRequests.send(type, visit, query),
+                _ -> {});
+    }
+
     private Response respond(Http.Request request) {
         try {
-            Route route = ROUTES.get(request.uri().path());
+            Route route = routeAt(request.uri().path());
             return route != null
                     ? memory.run(account -> serve(route, request, account))
                     : WebFiles.at(request.uri().path())

@@ -100,7 +100,7 @@ final class RemoteStoreOutageTest {
                 .contains("UPLOADS_BEHIND")
                 .containsPattern("\"remoteBytes\":[1-9]\\d*,\"uploadLagMs\":\\d{4}");
         assertThat(page("/api/partitions?topic=orders")).contains("\"overdue\":true");
-        assertThat(page("/api/backup")).containsPattern("\"ageMs\":\\d{4}");
+        assertThat(page("/api/DescribeBackup")).containsPattern("\"ageMs\":\\d{4}");
         Await.until(LIMIT, "the overview", () -> page("/api/overview").contains("UPLOADS_BEHIND"));
 
         endOutage();

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.assertj.core.api.Assertions;
 import org.assertj.core.api.SoftAssertions;
 import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.AfterAll;
@@ -113,10 +114,7 @@ final class EveryRouteTest {
                             .replace("guids/*", "guids/" + guid)
                             .replaceAll("(ids|versions)/\\*", "$1/1")
                             .replace("*", "salaries-value")
-                    + (template.startsWith("/api/")
-                            ? CONSOLE_QUERY.replace(
-                                    "=bob", template.endsWith("-member") ? "=User:bob" : "=bob")
-                            : "");
+                    + (template.startsWith("/api/") ? CONSOLE_QUERY : "");
         }
 
         String body() {
@@ -126,8 +124,22 @@ final class EveryRouteTest {
                 case "/api/set-user" -> "a password";
                 case "/config", "/config/*" -> "{\"compatibility\":\"NONE\"}";
                 case "/mode", "/mode/*" -> "{\"mode\":\"READWRITE\"}";
-                default -> template.contains("/subjects/") ? SCHEMA : "";
+                default -> template.contains("/subjects/") ? SCHEMA : exampleRequest();
             };
+        }
+
+        /** The manual's example, if the route passes on a request of the JSON RPC. */
+        private String exampleRequest() {
+            String type = "\"type\":\"%s\"".formatted(template.replace("/api/", ""));
+            Path examples =
+                    Path.of(
+                            System.getProperty("mlog.root"),
+                            "api/protocol/src/test/resources/examples.jsonl");
+            return Assertions.contentOf(examples.toFile(), UTF_8)
+                    .lines()
+                    .filter(line -> line.contains(type))
+                    .findFirst()
+                    .orElse("");
         }
 
         boolean deletes() {

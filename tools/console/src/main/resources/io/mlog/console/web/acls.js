@@ -1,7 +1,7 @@
 // The list of ACLs, and adding and removing them.
 import { html } from './ui.js';
 import { parameters } from './address.js';
-import { command, useAnswer } from './api.js';
+import { send, useAnswer } from './api.js';
 import { Action, Dialog, useForm } from './dialog.js';
 import { Answered, Choice, Field, NameFilter } from './parts.js';
 import { mlog } from './shell.js';
@@ -41,6 +41,19 @@ function aclCommand(verb, rule) {
   return mlog(`acl ${verb}`, { ...principalFlag(user), operation, ...resourceFlag(rule), prefix: Boolean(prefixed), deny: Boolean(deny), host });
 }
 
+function addAcls({ user, resourceType, name, prefixed, deny, host }, operations) {
+  const acl = {
+    resourceType,
+    name: resourceType === 'CLUSTER' ? 'kafka-cluster' : name,
+    prefixed: Boolean(prefixed),
+    principal: /^(User|Group|Role):./.test(user) ? user : `User:${user}`,
+    host: host.trim() || '*',
+    allow: !deny,
+  };
+  if (acl.name.endsWith('*') && (prefixed || name !== '*')) throw new Error(`invalid wildcard in '${name}': use '*' alone for all names, or a prefix without '*'`);
+  return send('AlterAcls', { add: operations.map(operation => ({ ...acl, operation })) });
+}
+
 /** `initial` has the user, resource and operation with which the dialog opens. */
 export function AddAcl({ initial = {}, onClose }) {
   const [form, field, set] = useForm({ user: '', resourceType: 'TOPIC', name: '', prefixed: '', deny: '', host: '', ...initial, chosen: [initial.operation ?? 'READ'] });
@@ -52,7 +65,7 @@ export function AddAcl({ initial = {}, onClose }) {
   const toggle = operation => set('chosen', operations.includes(operation) ? operations.filter(each => each !== operation) : [...operations, operation]);
   return html`
     <${Dialog} title="Add an ACL" verb="Add" disabled=${!operations.length} onClose=${onClose}
-      run=${() => command('add-acls', rule)} shell=${aclCommand('add', rule)}>
+      run=${() => addAcls(rule, operations)} shell=${aclCommand('add', rule)}>
       <div class="fields">
         <${Choice} label="Permission" options=${{ '': 'Allow', 1: 'Deny' }} ...${field('deny')} />
         <${Field} label="Principal" required placeholder="user, *, Group:… or Role:…" ...${field('user')} />
@@ -78,7 +91,7 @@ export function RemoveAcl({ acl, onClose }) {
   const { principal, resourceType, name, operation } = acl;
   const rule = { user: userOf(principal), resourceType, name, operation, host: acl.host === '*' ? '' : acl.host, prefixed: acl.prefixed ? 1 : '', deny: acl.allow ? '' : 1 };
   return html`
-    <${Dialog} title="Remove an ACL" verb="Remove" danger onClose=${onClose} run=${() => command('remove-acls', rule)} shell=${aclCommand('remove', rule)}>
+    <${Dialog} title="Remove an ACL" verb="Remove" danger onClose=${onClose} run=${() => send('AlterAcls', { remove: [acl] })} shell=${aclCommand('remove', rule)}>
       <p>This removes the following ACL. The change also applies to connected clients.</p>
       <p><strong>${aclText(acl)}</strong></p>
     <//>`;

@@ -35,6 +35,9 @@ export async function command(name, parameters, body = '') {
   }
 }
 
+/** Makes a change with a request of the JSON RPC that is marked for the console. */
+export const send = (type, fields = {}) => command(type, {}, JSON.stringify(fields));
+
 /** Waits that long, and on while nobody looks at the page. */
 export async function pause(ms) {
   await new Promise(done => setTimeout(done, ms));

@@ -1,7 +1,7 @@
 // The balancer's plan, and the share of each broker.
 import { html } from './ui.js';
 import { brokerUrl, topicUrl } from './address.js';
-import { command, useAnswer } from './api.js';
+import { send, useAnswer } from './api.js';
 import { Action, Dialog } from './dialog.js';
 import { Findings } from './findings.js';
 import { bytes, number, plural } from './format.js';
@@ -48,7 +48,7 @@ const MOVE_COLUMNS = [
 ];
 
 const ApplyPlan = ({ plan, onClose }) => html`
-  <${Dialog} title="Apply the balancer's plan" verb="Apply" onClose=${onClose} run=${() => command('apply-balance')} shell=${mlog('cluster balance', { apply: true })}>
+  <${Dialog} title="Apply the balancer's plan" verb="Apply" onClose=${onClose} run=${() => send('StartBalance')} shell=${mlog('cluster balance', { apply: true })}>
     <p>This starts ${plural(plan.planned, 'move')} with ${bytes(plan.bytes)} to copy. The partitions stay available while they move.</p>
   <//>`;
 

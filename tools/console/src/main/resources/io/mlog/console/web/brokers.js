@@ -37,7 +37,7 @@ const COLUMNS = [
 ];
 
 function BackupAge() {
-  const { data } = useAnswer('backup', {}, { everyMs: 10_000 });
+  const { data } = useAnswer('DescribeBackup', {}, { everyMs: 10_000 });
   if (typeof data?.ageMs !== 'number') return null;
   const unknown = data.unknown ? `; unknown for ${plural(data.unknown, 'partition')}` : '';
   return html`<p>Backup age: ${data.ageMs ? duration(data.ageMs) : 'no records are waiting'}${unknown}</p>`;

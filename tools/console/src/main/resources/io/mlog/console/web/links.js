@@ -88,7 +88,7 @@ function AllLinks() {
     <${Title} text="Cluster links" />
     <p class="quiet">A link copies topics from Apache Kafka or another mlog cluster, with the same offsets.</p>
     <${Findings} of=${overview?.findings.rows.filter(isOfLink) ?? []} />
-    <${Answered} answer=${useAnswer('links', {}, REFRESH)}>${links => (links.length > 0
+    <${Answered} answer=${useAnswer('DescribeLinks', {}, REFRESH)}>${({ links }) => (links.length > 0
       ? html`<${Table} label="Links" columns=${LINK_COLUMNS} rows=${links} id=${row => row.name} />`
       : html`
         <p>This cluster has no links. This command reports what a migration needs:</p>

@@ -1,7 +1,7 @@
 // The members of roles, and adding and removing them.
 import { html } from './ui.js';
 import { parameters, securityUrl } from './address.js';
-import { command, useAnswer } from './api.js';
+import { send, useAnswer } from './api.js';
 import { Action, Dialog, useForm } from './dialog.js';
 import { Answered, Choice, Field, NameFilter } from './parts.js';
 import { mlog } from './shell.js';
@@ -14,7 +14,7 @@ function AddMember({ existing, onClose }) {
   const member = name.startsWith(kind) ? name : kind + name;
   return html`
     <${Dialog} title=${existing ? `Add a member to ${existing}` : 'Add a member to a role'} verb="Add" onClose=${onClose}
-      run=${() => command('add-member', { role, user: member })} shell=${mlog('role add', { member }, role)}>
+      run=${() => send('AlterRoles', { add: [{ role, member }] })} shell=${mlog('role add', { member }, role)}>
       ${!existing && html`<${Field} label="Role" required ...${field('role')} />`}
       <div class="fields">
         <${Choice} label="Kind of member" options=${KINDS} ...${field('kind')} />
@@ -26,7 +26,7 @@ function AddMember({ existing, onClose }) {
 
 const RemoveMember = ({ role, member, onClose }) => html`
   <${Dialog} title="Remove a member" verb="Remove" danger onClose=${onClose}
-    run=${() => command('remove-member', { role, user: member })} shell=${mlog('role remove', { member }, role)}>
+    run=${() => send('AlterRoles', { remove: [{ role, member }] })} shell=${mlog('role remove', { member }, role)}>
     <p>The ACLs of the role <strong>${role}</strong>, including its denials, no longer apply to <strong>${member}</strong>. The change also applies to connected clients.</p>
   <//>`;
 

@@ -1,7 +1,7 @@
 // The security pages: their tabs, the users and the certificates.
 import { html } from './ui.js';
 import { parameters, securityUrl } from './address.js';
-import { command, useAnswer } from './api.js';
+import { command, send, useAnswer } from './api.js';
 import { Acls } from './acls.js';
 import { CheckAccess, Denials } from './decisions.js';
 import { Action, Dialog, useForm } from './dialog.js';
@@ -42,7 +42,7 @@ function SetUser({ existing, onClose }) {
 
 const DeleteUser = ({ user, onClose }) => html`
   <${Dialog} title="Delete ${user}" verb="Delete" danger onClose=${onClose}
-    run=${() => command('delete-user', { user })} shell=${mlog('user delete', { user })}>
+    run=${() => send('AlterUser', { user, credentials: [] })} shell=${mlog('user delete', { user })}>
     <p>The user can no longer authenticate with a password, and leaves its roles. The user's ACLs and quotas are kept.</p>
   <//>`;
 
