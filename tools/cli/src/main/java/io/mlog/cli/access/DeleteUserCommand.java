@@ -3,6 +3,8 @@ package io.mlog.cli.access;
 import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.Printable;
+import io.mlog.protocol.AlterUser;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +40,7 @@ final class DeleteUserCommand extends ConfirmedCommand {
         if (!confirmIfInteractive("This deletes user %s.".formatted(user))) {
             return 1;
         }
-        admin().deleteUser(user);
+        admin().call(new AlterUser.Request(user, List.of()));
         output.tell("deleted user " + Printable.of(user), "user", user, "deleted", true);
         return 0;
     }
