@@ -1,11 +1,9 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Terminal;
-import io.mlog.client.AdminClient;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.RoleMember;
@@ -17,14 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Makes a user or replaces its password. */
 @Command(
@@ -41,11 +35,7 @@ import picocli.CommandLine.Spec;
             "  # Reset a lost password, on the machine of a broker:",
             "  mlog user set admin --node-config /etc/mlog/mlog.conf"
         })
-final class SetUserCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class SetUserCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "USER",
@@ -68,29 +58,26 @@ final class SetUserCommand implements Callable<Integer> {
     private Optional<String> file = Optional.empty();
 
     @Override
-    public Integer call() throws IOException {
+    protected int run() throws IOException {
         String user = Names.required(spec, "user", argument, option);
         String shown = Printable.of(user);
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            boolean existed =
-                    admin.setUser(user, file.isPresent() ? read(file.get()) : asked(shown));
-            output.tell(
-                    existed ? "changed the password of " + shown : "created user " + shown,
-                    "user",
-                    user,
-                    "existed",
-                    existed);
-            if (!existed) {
-                warnOfRoles(admin, user);
-            }
+        boolean existed = admin().setUser(user, file.isPresent() ? read(file.get()) : asked(shown));
+        output.tell(
+                existed ? "changed the password of " + shown : "created user " + shown,
+                "user",
+                user,
+                "existed",
+                existed);
+        if (!existed) {
+            warnOfRoles(user);
         }
         return 0;
     }
 
-    private void warnOfRoles(AdminClient admin, String user) {
+    private void warnOfRoles(String user) {
         List<RoleMember> members;
         try {
-            members = admin.listRoles();
+            members = admin().listRoles();
         } catch (MlogException denied) {
             // The user has been created, so the command has succeeded.
             return;

@@ -2,8 +2,7 @@ package io.mlog.cli.cluster;
 
 import io.mlog.admin.Inspector;
 import io.mlog.cli.terminal.BrokerOptions;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
@@ -20,13 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Rebuilds an empty cluster from a backup in the remote store. */
 @Command(
@@ -46,12 +41,8 @@ import picocli.CommandLine.Spec;
             "  mlog cluster restore --from s3://backups/mlog --without-records orders:0,orders:4",
             "  mlog cluster restore --from file:///mnt/mlog --take-over --yes"
         })
-final class RestoreCommand implements Callable<Integer> {
+final class RestoreCommand extends ConfirmedCommand {
     private static final long POLL_MS = 250;
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private BrokerOptions connect = new BrokerOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Option(
             names = "--from",
@@ -68,8 +59,6 @@ final class RestoreCommand implements Callable<Integer> {
                     "Show what would be restored and check that its objects exist, but change"
                             + " nothing. The exit code is 1 if objects are missing.")
     private boolean dryRun;
-
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--take-over",
@@ -106,25 +95,27 @@ final class RestoreCommand implements Callable<Integer> {
 
     private final Set<String> warned = new HashSet<>();
 
+    RestoreCommand() {
+        super(new BrokerOptions());
+    }
+
     @Override
-    public Integer call() throws InterruptedException {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            // Without a cluster, the command fails after the usual request timeout.
-            var _ = admin.findRaftLeader();
-            RestoreCluster.Response plan = plan();
-            tell(RestoreText.plan(plan, takeOver), plan);
-            if (dryRun) {
-                return plan.incomplete() > 0 ? 1 : 0;
-            }
-            boolean changes =
-                    plan.phase() == Phase.PLANNED
-                            || plan.phase() == Phase.CREATING
-                            || (takeOver && !plan.takenOver());
-            if (changes && !confirmation.ask(connect, admin)) {
-                return 1;
-            }
-            return follow(admin, plan);
+    protected int run() throws InterruptedException {
+        // Without a cluster, the command fails after the usual request timeout.
+        var _ = admin().findRaftLeader();
+        RestoreCluster.Response plan = plan();
+        tell(RestoreText.plan(plan, takeOver), plan);
+        if (dryRun) {
+            return plan.incomplete() > 0 ? 1 : 0;
         }
+        boolean changes =
+                plan.phase() == Phase.PLANNED
+                        || plan.phase() == Phase.CREATING
+                        || (takeOver && !plan.takenOver());
+        if (changes && !confirm()) {
+            return 1;
+        }
+        return follow(plan);
     }
 
     /**
@@ -171,14 +162,13 @@ final class RestoreCommand implements Callable<Integer> {
                 url, onlyPlan, backup, takeOver, withoutUsers, withoutRecords);
     }
 
-    private int follow(AdminClient admin, RestoreCluster.Response plan)
-            throws InterruptedException {
+    private int follow(RestoreCluster.Response plan) throws InterruptedException {
         RestoreCluster.Request request =
                 request(sourceUrl(plan), false, OptionalLong.of(plan.backupIndex()));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         String told = "";
         while (true) {
-            RestoreCluster.Response progress = admin.restore(request);
+            RestoreCluster.Response progress = admin().restore(request);
             String now = RestoreText.progress(progress, plan.topics());
             if (!now.equals(told)) {
                 told = now;
@@ -186,7 +176,7 @@ final class RestoreCommand implements Callable<Integer> {
             }
             warn(progress);
             if (progress.phase() == Phase.DONE) {
-                sayGrace(admin);
+                sayGrace();
                 return 0;
             }
             if (System.nanoTime() - deadline > 0) {
@@ -200,9 +190,9 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     /** Prints until when retention spares the restored topics. */
-    private void sayGrace(AdminClient admin) {
+    private void sayGrace() {
         try {
-            new Inspector(admin)
+            new Inspector(admin())
                     .survey(_ -> false).findings().stream()
                             .filter(each ->
                                     each.cause().equals(FindingCause.RETENTION_GRACE.name()))

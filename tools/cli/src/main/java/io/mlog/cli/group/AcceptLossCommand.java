@@ -1,12 +1,8 @@
 package io.mlog.cli.group;
 
 import io.mlog.admin.Inspector;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,10 +17,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog group accept-loss workers")
-final class AcceptLossCommand implements Callable<Integer> {
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
+final class AcceptLossCommand extends ConfirmedCommand {
     @Mixin private GroupOption group = new GroupOption();
 
     @Option(
@@ -34,29 +27,25 @@ final class AcceptLossCommand implements Callable<Integer> {
     private boolean unreadable;
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = group.name();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (unreadable
-                    && !confirmation.askIfInteractive(
-                            connect,
-                            admin,
-                            "Group %s will not receive its unreadable records.".formatted(name))) {
-                return 1;
-            }
-            boolean found = new Inspector(admin).acceptLoss(name, unreadable);
-            String done =
-                    unreadable
-                            ? "group %s will reject its unreadable records when their next read fails"
-                            : "accepted the loss of group %s";
-            output.tell(
-                    (found ? done : "no such loss is reported for group %s")
-                            .formatted(Printable.of(name)),
-                    "group",
-                    name,
-                    "accepted",
-                    found);
+        if (unreadable
+                && !confirmIfInteractive(
+                        "Group %s will not receive its unreadable records.".formatted(name))) {
+            return 1;
         }
+        boolean found = new Inspector(admin()).acceptLoss(name, unreadable);
+        String done =
+                unreadable
+                        ? "group %s will reject its unreadable records when their next read fails"
+                        : "accepted the loss of group %s";
+        output.tell(
+                (found ? done : "no such loss is reported for group %s")
+                        .formatted(Printable.of(name)),
+                "group",
+                name,
+                "accepted",
+                found);
         return 0;
     }
 }

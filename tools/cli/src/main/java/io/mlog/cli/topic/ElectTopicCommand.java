@@ -2,12 +2,9 @@ package io.mlog.cli.topic;
 
 import io.mlog.admin.why.Candidates;
 import io.mlog.admin.why.DamagedLeader;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
@@ -15,14 +12,10 @@ import io.mlog.protocol.ElectLeaders;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Elects leaders. */
 @Command(
@@ -40,12 +33,7 @@ import picocli.CommandLine.Spec;
             "  # Show which records an unclean election would lose:",
             "  mlog topic elect orders --partition 0 --unclean --dry-run"
         })
-final class ElectTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
-
+final class ElectTopicCommand extends ConfirmedCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
@@ -81,7 +69,7 @@ final class ElectTopicCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<String> topic = Names.optional(spec, "topic", argument, option);
         if (topic.isEmpty() && (partition.isPresent() || unclean)) {
             throw new ParameterException(
@@ -90,25 +78,21 @@ final class ElectTopicCommand implements Callable<Integer> {
         if (dryRun && !unclean) {
             throw new ParameterException(spec.commandLine(), "--dry-run requires --unclean");
         }
-        ElectLeaders.Response response;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            if (unclean) {
-                tellCandidates(
-                        admin.describeTopicByLeaders(topic.orElseThrow()), admin.describeCluster());
-            }
-            if (dryRun) {
-                return 0;
-            }
-            if (unclean
-                    && !confirmation.askIfInteractive(
-                            connect, admin, "An unclean election can lose acknowledged records.")) {
-                return 1;
-            }
-            response =
-                    admin.electLeaders(
-                            new ElectLeaders.Request(
-                                    topic, CreateTopicCommand.number(partition), unclean));
+        if (unclean) {
+            tellCandidates(
+                    admin().describeTopicByLeaders(topic.orElseThrow()), admin().describeCluster());
         }
+        if (dryRun) {
+            return 0;
+        }
+        if (unclean
+                && !confirmIfInteractive("An unclean election can lose acknowledged records.")) {
+            return 1;
+        }
+        ElectLeaders.Response response =
+                admin().electLeaders(
+                                new ElectLeaders.Request(
+                                        topic, CreateTopicCommand.number(partition), unclean));
         return print(response) ? 0 : 1;
     }
 

@@ -1,9 +1,7 @@
 package io.mlog.cli.topic;
 
 import io.mlog.admin.Inspector;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.ListTopics;
@@ -13,12 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lists all topics by name. */
 @Command(
@@ -34,33 +27,21 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic list", "  mlog topic list --output json"})
-final class ListTopicsCommand implements Callable<Integer> {
+final class ListTopicsCommand extends AdminCommand {
     private static final Duration BROKER_LIMIT = Duration.ofSeconds(3);
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description = "Output format (default: plain). json prints one object per topic.")
-    private Output output = Output.PLAIN;
-
     @Override
-    public Integer call() {
-        List<ListedTopic> topics;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<ListTopics.Topic> listed = admin.listTopics();
-            Map<String, DescribeLoad.Topic> loads = listed.isEmpty() ? Map.of() : loads(admin);
-            topics =
-                    listed.stream()
-                            .map(topic ->
-                                    new ListedTopic(
-                                            topic, Optional.ofNullable(loads.get(topic.name()))))
-                            .toList();
-        }
+    protected int run() {
+        List<ListTopics.Topic> listed = admin().listTopics();
+        Map<String, DescribeLoad.Topic> loads = listed.isEmpty() ? Map.of() : loads();
+        List<ListedTopic> topics =
+                listed.stream()
+                        .map(topic ->
+                                new ListedTopic(
+                                        topic, Optional.ofNullable(loads.get(topic.name()))))
+                        .toList();
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case PLAIN -> out.print(ListedTopic.table(topics));
             case JSON -> topics.forEach(topic -> out.println(topic.json()));
         }
@@ -71,11 +52,11 @@ final class ListTopicsCommand implements Callable<Integer> {
     /**
      * The names are still listed if only the bootstrap address is reachable, as through a tunnel.
      */
-    private Map<String, DescribeLoad.Topic> loads(AdminClient admin) {
+    private Map<String, DescribeLoad.Topic> loads() {
         Map<String, DescribeLoad.Topic> loads = new HashMap<>();
         try {
-            new Inspector(admin)
-                    .topics(connect.timeout().orElse(BROKER_LIMIT))
+            new Inspector(admin())
+                    .topics(requestTimeout().orElse(BROKER_LIMIT))
                     .forEach(topic -> loads.put(topic.name(), topic));
         } catch (MlogException e) {
             connect.connection()

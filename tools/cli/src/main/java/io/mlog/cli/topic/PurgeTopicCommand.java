@@ -1,17 +1,11 @@
 package io.mlog.cli.topic;
 
 import io.mlog.admin.Inspector;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.model.Plural;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Deletes the records of all partitions of a topic. */
 @Command(
@@ -24,50 +18,44 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic purge orders", "  mlog topic purge orders --yes"})
-final class PurgeTopicCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class PurgeTopicCommand extends ConfirmedCommand {
     @Mixin private TopicOption topic = new TopicOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = topic.name();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Purge purge = Purge.plan(admin, name);
-            List<String> preview = admin.previewChanges(purge.preview()).lines();
-            confirmation.warn(preview);
-            if (preview.isEmpty()) {
-                say(
-                        "This permanently deletes up to %s from %s of %s, even if consumers have not read them."
-                                .formatted(
-                                        Plural.of(purge.records(), "record"),
-                                        Plural.of(purge.ranges().size(), "partition"),
-                                        name));
-            }
-            List<Purge.Range> held = purge.ranges().stream().filter(Purge.Range::heldBack).toList();
-            held.forEach(range ->
-                    say(
-                            "%s keeps its records from offset %d, where a transaction is open."
-                                    .formatted(range.partition(), range.end())));
-            if (!confirmation.ask(connect, admin)) {
-                return 1;
-            }
-            new Inspector(admin).deletingRecords(name, () -> purge.run(admin));
-            output.tell(
-                    held.isEmpty()
-                            ? "purged " + name
-                            : "partly purged %s; repeat the command when the transactions in 'mlog transaction list' have ended"
-                                    .formatted(name),
-                    "topic",
-                    name,
-                    "purged",
-                    held.isEmpty(),
-                    "logStartOffsets",
-                    purge.ranges().stream().map(Purge.Range::end).toList());
-            return held.isEmpty() ? 0 : 1;
+        Purge purge = Purge.plan(admin(), name);
+        List<String> preview = admin().previewChanges(purge.preview()).lines();
+        confirmation.warn(preview);
+        if (preview.isEmpty()) {
+            say(
+                    "This permanently deletes up to %s from %s of %s, even if consumers have not read them."
+                            .formatted(
+                                    Plural.of(purge.records(), "record"),
+                                    Plural.of(purge.ranges().size(), "partition"),
+                                    name));
         }
+        List<Purge.Range> held = purge.ranges().stream().filter(Purge.Range::heldBack).toList();
+        held.forEach(range ->
+                say(
+                        "%s keeps its records from offset %d, where a transaction is open."
+                                .formatted(range.partition(), range.end())));
+        if (!confirm()) {
+            return 1;
+        }
+        new Inspector(admin()).deletingRecords(name, () -> purge.run(admin()));
+        output.tell(
+                held.isEmpty()
+                        ? "purged " + name
+                        : "partly purged %s; repeat the command when the transactions in 'mlog transaction list' have ended"
+                                .formatted(name),
+                "topic",
+                name,
+                "purged",
+                held.isEmpty(),
+                "logStartOffsets",
+                purge.ranges().stream().map(Purge.Range::end).toList());
+        return held.isEmpty() ? 0 : 1;
     }
 
     private void say(String sentence) {

@@ -2,21 +2,16 @@ package io.mlog.cli.topic;
 
 import io.mlog.admin.Inspector;
 import io.mlog.admin.Volume;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeVolume;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Tells how much of a topic was written when. */
 @Command(
@@ -28,11 +23,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog topic volume orders --bars 24"})
-final class TopicVolumeCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
+final class TopicVolumeCommand extends AdminCommand {
     @Mixin private TopicOption topic = new TopicOption();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Option(
             names = "--bars",
@@ -43,7 +35,7 @@ final class TopicVolumeCommand implements Callable<Integer> {
     private int bars = 20;
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = topic.name();
         if (bars < 1 || bars > DescribeVolume.MAX_TIMES) {
             throw new ParameterException(
@@ -51,10 +43,7 @@ final class TopicVolumeCommand implements Callable<Integer> {
                     "--bars must be between 1 and %d, but is %d"
                             .formatted(DescribeVolume.MAX_TIMES, bars));
         }
-        Volume volume;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            volume = new Inspector(admin).volume(name, bars);
-        }
+        Volume volume = new Inspector(admin()).volume(name, bars);
         long fromMs = volume.fromMs();
         for (long records : volume.bars()) {
             output.tell(
