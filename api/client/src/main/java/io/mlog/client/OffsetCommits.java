@@ -62,7 +62,12 @@ final class OffsetCommits {
         return caller.coordinator(
                         id,
                         new CommitOffset.Request(
-                                partition.topic(), partition.partition(), id, offset, member.get()),
+                                partition.topic(),
+                                partition.partition(),
+                                id,
+                                offset,
+                                member.get(),
+                                Optional.empty()),
                         deadline)
                 .exceptionallyCompose(failure ->
                         isStale(failure) && deadline.remainingMs() > STALE_PAUSE_MS

@@ -203,7 +203,9 @@ class ShareMemberTest {
                                                         .filter(error ->
                                                                 second.received().size() == 1))),
                                 1000)));
-        var offsets = new ShareAcknowledge.Offsets(0, 0, ShareAcknowledge.Action.ACCEPT);
+        var offsets =
+                new ShareAcknowledge.Offsets(
+                        0, 0, ShareAcknowledge.Action.ACCEPT, false, OptionalInt.empty());
 
         client.records()
                 .acknowledge(

@@ -37,19 +37,9 @@ public final class CommitOffset {
             Range.check("offset", offset, 0, Long.MAX_VALUE);
         }
 
-        /** A commit without metadata. */
-        public Request(
-                String topic,
-                int partition,
-                String consumerId,
-                long offset,
-                Optional<Membership> member) {
-            this(topic, partition, consumerId, offset, member, Optional.empty());
-        }
-
         /** A commit by a consumer that is not a member. */
         public Request(String topic, int partition, String consumerId, long offset) {
-            this(topic, partition, consumerId, offset, Optional.empty());
+            this(topic, partition, consumerId, offset, Optional.empty(), Optional.empty());
         }
 
         @Override

@@ -23,11 +23,6 @@ public final class DecodeRecords {
     @Requires.Topic(Operation.READ)
     public record Request(String topic, List<FetchedRecord> records, OptionalInt maxBytes)
             implements RpcRequest<Response> {
-        /** Without a limit. */
-        public Request(String topic, List<FetchedRecord> records) {
-            this(topic, records, OptionalInt.empty());
-        }
-
         public Request {
             records = List.copyOf(records);
             Range.check(

@@ -73,32 +73,6 @@ public final class DescribeCluster {
             roles = List.copyOf(roles);
             problems = problems.map(List::copyOf);
         }
-
-        /** A broker that has not reported its problems. */
-        public Node(
-                String id,
-                int brokerId,
-                HostPort addr,
-                String state,
-                String version,
-                List<String> roles,
-                int replicas,
-                int leads,
-                int outOfSync,
-                OptionalLong lag) {
-            this(
-                    id,
-                    brokerId,
-                    addr,
-                    state,
-                    version,
-                    roles,
-                    replicas,
-                    leads,
-                    outOfSync,
-                    lag,
-                    Optional.empty());
-        }
     }
 
     /**

@@ -80,38 +80,6 @@ public final class DescribeDeliveries {
             unfinished = List.copyOf(unfinished);
         }
 
-        /** Without waiting records. */
-        public Deliveries(
-                long startOffset,
-                long backlog,
-                int inFlight,
-                int awaitingRedelivery,
-                int awaitingDeadLetter,
-                boolean full,
-                int deliveryLimit,
-                long redeliveries,
-                long deadLettered,
-                long discarded,
-                Optional<String> problem,
-                List<Unfinished> unfinished) {
-            this(
-                    startOffset,
-                    backlog,
-                    inFlight,
-                    awaitingRedelivery,
-                    awaitingDeadLetter,
-                    full,
-                    deliveryLimit,
-                    redeliveries,
-                    deadLettered,
-                    discarded,
-                    problem,
-                    unfinished,
-                    0,
-                    0,
-                    0);
-        }
-
         /** The records of the backlog that wait for a retry or for the delivery delay. */
         public long waiting() {
             return inBackoff + delayed;

@@ -47,10 +47,5 @@ public final class DescribeDisk {
      *     not copy
      */
     public record Replica(
-            String topicId, int partition, long bytes, @OmitDefault long uploadedBytes) {
-        /** A replica that does not use the remote store. */
-        public Replica(String topicId, int partition, long bytes) {
-            this(topicId, partition, bytes, 0);
-        }
-    }
+            String topicId, int partition, long bytes, @OmitDefault long uploadedBytes) {}
 }

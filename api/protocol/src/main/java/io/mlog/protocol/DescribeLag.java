@@ -72,28 +72,5 @@ public final class DescribeLag {
         public Lag {
             gaps = List.copyOf(gaps);
         }
-
-        /** The lag in a writable partition. */
-        public Lag(
-                PartitionOffset at,
-                long start,
-                long end,
-                long records,
-                OptionalLong nextMs,
-                boolean heldBack,
-                List<OffsetGap> gaps) {
-            this(at, start, end, records, nextMs, heldBack, gaps, false);
-        }
-
-        /** The lag in a partition that was never restored. */
-        public Lag(
-                PartitionOffset at,
-                long start,
-                long end,
-                long records,
-                OptionalLong nextMs,
-                boolean heldBack) {
-            this(at, start, end, records, nextMs, heldBack, List.of());
-        }
     }
 }

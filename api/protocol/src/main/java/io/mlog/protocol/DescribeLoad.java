@@ -47,44 +47,7 @@ public final class DescribeLoad {
             @OmitDefault long remoteBytes,
             @OmitDefault long uploadLagMs,
             Optional<String> health,
-            Optional<Retention> retention) {
-        /** A topic whose health and retention are not known. */
-        public Topic(
-                String name,
-                int partitions,
-                int replicas,
-                int led,
-                long records,
-                long written,
-                long bytes,
-                long remoteBytes,
-                long uploadLagMs) {
-            this(
-                    name,
-                    partitions,
-                    replicas,
-                    led,
-                    records,
-                    written,
-                    bytes,
-                    remoteBytes,
-                    uploadLagMs,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
-        /** A topic that does not use the remote store. */
-        public Topic(
-                String name,
-                int partitions,
-                int replicas,
-                int led,
-                long records,
-                long written,
-                long bytes) {
-            this(name, partitions, replicas, led, records, written, bytes, 0, 0);
-        }
-    }
+            Optional<Retention> retention) {}
 
     /**
      * The effective configs that decide how long records are kept.

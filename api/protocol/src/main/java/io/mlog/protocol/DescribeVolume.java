@@ -85,16 +85,5 @@ public final class DescribeVolume {
             offsets = List.copyOf(offsets);
             gaps = List.copyOf(gaps);
         }
-
-        /** A log that was never restored. */
-        public Log(
-                int partition,
-                long start,
-                long end,
-                List<Long> offsets,
-                OptionalLong firstMs,
-                OptionalLong lastMs) {
-            this(partition, start, end, offsets, firstMs, lastMs, List.of());
-        }
     }
 }

@@ -32,12 +32,6 @@ public final class EncodeValues {
             List<Bytes> values,
             OptionalInt maxBytes)
             implements RpcRequest<Response> {
-        /** Without a limit. */
-        public Request(
-                String topic, OptionalInt schemaId, Optional<String> message, List<Bytes> values) {
-            this(topic, schemaId, message, values, OptionalInt.empty());
-        }
-
         public Request {
             values = List.copyOf(values);
             Range.check(

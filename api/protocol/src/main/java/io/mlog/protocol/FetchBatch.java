@@ -90,14 +90,5 @@ public final class FetchBatch {
         public Response {
             entries = List.copyOf(entries);
         }
-
-        /** Creates a result without a topic ID. */
-        public Response(
-                List<FetchedRecord> entries,
-                long nextOffset,
-                long highWatermark,
-                long logStartOffset) {
-            this(entries, nextOffset, highWatermark, logStartOffset, Optional.empty());
-        }
     }
 }

@@ -47,28 +47,6 @@ public record RecordFilter(
                 "the time 'since' is later than the time 'before': swap them");
     }
 
-    /** Creates a filter without an expression and without formats. */
-    public RecordFilter(
-            Optional<Bytes> key,
-            Optional<String> contains,
-            Optional<String> header,
-            Optional<String> field,
-            OptionalLong sinceMs,
-            OptionalLong beforeMs,
-            boolean decode) {
-        this(
-                key,
-                contains,
-                header,
-                field,
-                sinceMs,
-                beforeMs,
-                decode,
-                Optional.empty(),
-                DataFormat.AUTO,
-                DataFormat.AUTO);
-    }
-
     /** Creates a filter that compares the stored bytes. */
     public RecordFilter(
             Optional<Bytes> key,
@@ -77,7 +55,17 @@ public record RecordFilter(
             Optional<String> field,
             OptionalLong sinceMs,
             OptionalLong beforeMs) {
-        this(key, contains, header, field, sinceMs, beforeMs, false);
+        this(
+                key,
+                contains,
+                header,
+                field,
+                sinceMs,
+                beforeMs,
+                false,
+                Optional.empty(),
+                DataFormat.AUTO,
+                DataFormat.AUTO);
     }
 
     /** Finds every record. */

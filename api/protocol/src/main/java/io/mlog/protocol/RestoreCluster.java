@@ -100,31 +100,6 @@ public final class RestoreCluster {
             topics = List.copyOf(topics);
             warnings = List.copyOf(warnings);
         }
-
-        /** Without the result of a dry run's check. */
-        public Response(
-                String source,
-                long backupIndex,
-                long backupAgeMs,
-                Phase phase,
-                int partitions,
-                int completed,
-                boolean takenOver,
-                List<Topic> topics,
-                List<String> warnings) {
-            this(
-                    source,
-                    backupIndex,
-                    backupAgeMs,
-                    phase,
-                    partitions,
-                    completed,
-                    takenOver,
-                    topics,
-                    warnings,
-                    0,
-                    0);
-        }
     }
 
     /**

@@ -47,27 +47,6 @@ public final class Search {
             @OmitDefault boolean oldestFirst,
             @OmitDefault List<String> columns)
             implements RpcRequest<Response> {
-        /** Searches without columns. */
-        public Request(
-                String topic,
-                RecordFilter filter,
-                List<Span> spans,
-                int maxCount,
-                OptionalInt cutBytes,
-                boolean oldestFirst) {
-            this(topic, filter, spans, maxCount, cutBytes, oldestFirst, List.of());
-        }
-
-        /** Searches for the newest records first. */
-        public Request(
-                String topic,
-                RecordFilter filter,
-                List<Span> spans,
-                int maxCount,
-                OptionalInt cutBytes) {
-            this(topic, filter, spans, maxCount, cutBytes, false);
-        }
-
         public Request {
             spans = List.copyOf(spans);
             columns = List.copyOf(columns);
@@ -108,14 +87,9 @@ public final class Search {
             @OmitDefault boolean oldestFirst,
             @OmitDefault boolean extended)
             implements RpcResponse {
-        /** Creates the response to a request that is not extended. */
-        public Response(List<Match> matches, List<Span> rest, boolean oldestFirst) {
-            this(matches, rest, oldestFirst, false);
-        }
-
         /** Creates a response with the newest records first. */
         public Response(List<Match> matches, List<Span> rest) {
-            this(matches, rest, false);
+            this(matches, rest, false, false);
         }
 
         public Response {
@@ -173,21 +147,6 @@ public final class Search {
             @OmitDefault List<String> cells) {
         public Match {
             cells = List.copyOf(cells);
-        }
-
-        /** Creates a match without columns. */
-        public Match(
-                int partition,
-                FetchedRecord record,
-                int keyBytes,
-                int valueBytes,
-                Optional<DecodedRecord> decoded) {
-            this(partition, record, keyBytes, valueBytes, decoded, List.of());
-        }
-
-        /** Creates a match that is not decoded. */
-        public Match(int partition, FetchedRecord record, int keyBytes, int valueBytes) {
-            this(partition, record, keyBytes, valueBytes, Optional.empty());
         }
     }
 }

@@ -127,14 +127,6 @@ public final class ShareAcknowledge {
                         "field 'delayMs' requires the action release, without 'undelivered'");
             }
         }
-
-        public Offsets(long first, long last, Action action, boolean undelivered) {
-            this(first, last, action, undelivered, OptionalInt.empty());
-        }
-
-        public Offsets(long first, long last, Action action) {
-            this(first, last, action, false);
-        }
     }
 
     /**

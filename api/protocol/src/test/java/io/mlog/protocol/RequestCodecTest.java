@@ -195,7 +195,8 @@ class RequestCodecTest {
                         List.of(new FetchedRecord(0, 1, null, Bytes.of(value), List.of())),
                         1,
                         1,
-                        0);
+                        0,
+                        Optional.empty());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ResponseCodec.encode(OptionalLong.of(1), response, out);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +41,11 @@ class ShareListsTest {
                 IntStream.range(0, ranges)
                         .mapToObj(each ->
                                 new ShareAcknowledge.Offsets(
-                                        each, each, ShareAcknowledge.Action.ACCEPT))
+                                        each,
+                                        each,
+                                        ShareAcknowledge.Action.ACCEPT,
+                                        false,
+                                        OptionalInt.empty()))
                         .toList();
         return new ShareAcknowledge.Request(
                 "workers",

@@ -27,9 +27,13 @@ final class LagAndVolumeTest {
         log.append(100, "a", "b", "c");
 
         assertThat(lag(1))
-                .isEqualTo(new DescribeLag.Lag(at(0, 1), 0, 3, 2, OptionalLong.of(101), false));
+                .isEqualTo(
+                        new DescribeLag.Lag(
+                                at(0, 1), 0, 3, 2, OptionalLong.of(101), false, List.of(), false));
         assertThat(lag(3))
-                .isEqualTo(new DescribeLag.Lag(at(0, 3), 0, 3, 0, OptionalLong.empty(), false));
+                .isEqualTo(
+                        new DescribeLag.Lag(
+                                at(0, 3), 0, 3, 0, OptionalLong.empty(), false, List.of(), false));
         assertThat(lag(9).records()).isZero();
     }
 
@@ -39,7 +43,9 @@ final class LagAndVolumeTest {
         log.startOffset = 2;
 
         assertThat(lag(0))
-                .isEqualTo(new DescribeLag.Lag(at(0, 0), 2, 3, 1, OptionalLong.of(102), false));
+                .isEqualTo(
+                        new DescribeLag.Lag(
+                                at(0, 0), 2, 3, 1, OptionalLong.of(102), false, List.of(), false));
     }
 
     @Test
@@ -63,10 +69,14 @@ final class LagAndVolumeTest {
 
         assertThat(lag(0).heldBack()).isFalse();
         assertThat(lag(1))
-                .isEqualTo(new DescribeLag.Lag(at(0, 1), 0, 3, 2, OptionalLong.of(200), true));
+                .isEqualTo(
+                        new DescribeLag.Lag(
+                                at(0, 1), 0, 3, 2, OptionalLong.of(200), true, List.of(), false));
         assertThat(lag(2))
                 .as("a read_uncommitted consumer")
-                .isEqualTo(new DescribeLag.Lag(at(0, 2), 0, 3, 1, OptionalLong.of(201), false));
+                .isEqualTo(
+                        new DescribeLag.Lag(
+                                at(0, 2), 0, 3, 1, OptionalLong.of(201), false, List.of(), false));
     }
 
     @Test
@@ -87,7 +97,9 @@ final class LagAndVolumeTest {
         log.readError = ErrorCode.STORAGE_ERROR;
 
         assertThat(lag(0))
-                .isEqualTo(new DescribeLag.Lag(at(0, 0), 0, 2, 2, OptionalLong.empty(), false));
+                .isEqualTo(
+                        new DescribeLag.Lag(
+                                at(0, 0), 0, 2, 2, OptionalLong.empty(), false, List.of(), false));
     }
 
     @Test
@@ -130,7 +142,8 @@ final class LagAndVolumeTest {
                                 4,
                                 List.of(1L, 2L, 2L, 3L, 4L),
                                 OptionalLong.of(101),
-                                OptionalLong.of(201)));
+                                OptionalLong.of(201),
+                                List.of()));
     }
 
     @Test

@@ -180,7 +180,8 @@ final class RecordSearchTest {
 
     private CompletableFuture<Search.Response> preview(String topic) {
         return broker.inspections.search(
-                new Search.Request(topic, RecordFilter.ALL, List.of(), 1, OptionalInt.of(3)),
+                new Search.Request(
+                        topic, RecordFilter.ALL, List.of(), 1, OptionalInt.of(3), false, List.of()),
                 Caller.UNRESTRICTED);
     }
 
@@ -191,7 +192,8 @@ final class RecordSearchTest {
         List<Search.Span> rest = List.of(spans);
         do {
             var request =
-                    new Search.Request("orders", filter, rest, 7, OptionalInt.empty(), oldestFirst);
+                    new Search.Request(
+                            "orders", filter, rest, 7, OptionalInt.empty(), oldestFirst, List.of());
             pages.add(broker.inspections.search(request, Caller.UNRESTRICTED).join());
             rest =
                     pages.getLast().rest().stream()

@@ -227,7 +227,8 @@ class AdministrationRpcTest {
                                 1,
                                 1,
                                 0,
-                                OptionalLong.of(3)));
+                                OptionalLong.of(3),
+                                Optional.empty()));
         assertThat(cluster.raft())
                 .isEqualTo(new DescribeCluster.Raft(Optional.of("node-1"), 4, List.of("node-1")));
     }

@@ -179,7 +179,8 @@ class FetchRpcTest {
     void anEmptyPartitionHasNoEntryYet() throws Exception {
         assertThat(rpc.call(one(OptionalLong.of(0), Optional.empty(), 0)))
                 .isEqualTo(new Fetch.Response(Optional.empty(), 0));
-        assertThat(fetch(0, 5, 100)).isEqualTo(new FetchBatch.Response(List.of(), 0, 0, 0));
+        assertThat(fetch(0, 5, 100))
+                .isEqualTo(new FetchBatch.Response(List.of(), 0, 0, 0, Optional.empty()));
     }
 
     @Test

@@ -292,7 +292,8 @@ class ShareRequestsTest {
 
     private void acknowledge(long offset, TopicId id, ShareAcknowledge.Action action)
             throws IOException {
-        var offsets = new ShareAcknowledge.Offsets(offset, offset, action);
+        var offsets =
+                new ShareAcknowledge.Offsets(offset, offset, action, false, OptionalInt.empty());
         rpc.send(
                 new ShareAcknowledge.Request(
                         "workers",

@@ -60,7 +60,13 @@ class SearchMergeTest {
 
     private static Search.Request request(boolean oldestFirst) {
         return new Search.Request(
-                "orders", RecordFilter.ALL, List.of(), 10, OptionalInt.empty(), oldestFirst);
+                "orders",
+                RecordFilter.ALL,
+                List.of(),
+                10,
+                OptionalInt.empty(),
+                oldestFirst,
+                List.of());
     }
 
     private static Search.Request request(
@@ -90,7 +96,9 @@ class SearchMergeTest {
                                         partition,
                                         new FetchedRecord(at, at, null, null, List.of()),
                                         0,
-                                        0))
+                                        0,
+                                        Optional.empty(),
+                                        List.of()))
                         .toList(),
                 List.of(new Search.Span(partition, 0, stoppedAt, OptionalLong.of(stoppedAt))));
     }

@@ -189,6 +189,8 @@ class ShareQueryTest {
                                                     50,
                                                     50 - at.offset(),
                                                     OptionalLong.of(recordsWrittenMs),
+                                                    false,
+                                                    List.of(),
                                                     false))
                                     .toList());
             default -> ErrorResponse.of(ErrorCode.UNKNOWN_TYPE, request.toString());
@@ -198,7 +200,7 @@ class ShareQueryTest {
     private static RpcResponse deliveries() {
         DescribeDeliveries.Deliveries deliveries =
                 new DescribeDeliveries.Deliveries(
-                        12, 7, 0, 0, 0, false, 5, 0, 0, 0, Optional.empty(), List.of());
+                        12, 7, 0, 0, 0, false, 5, 0, 0, 0, Optional.empty(), List.of(), 0, 0, 0);
         return new DescribeDeliveries.Response(
                 List.of(
                         new DescribeDeliveries.Result(

@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -177,7 +178,9 @@ final class RecordViews {
                                 shown,
                                 record.headers()),
                         key == null ? 0 : key.length(),
-                        value == null ? 0 : value.length()),
+                        value == null ? 0 : value.length(),
+                        Optional.empty(),
+                        List.of()),
                 Decoded.ask(visit, query.text("topic"), record, filter(query), SHOWN_BYTES));
     }
 

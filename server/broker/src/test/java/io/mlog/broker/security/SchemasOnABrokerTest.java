@@ -198,7 +198,8 @@ class SchemasOnABrokerTest {
                                         "open-search",
                                         OptionalInt.empty(),
                                         Optional.empty(),
-                                        documents));
+                                        documents,
+                                        OptionalInt.empty()));
         assertThat(encoded.values().get(0).bytes()).contains(Bytes.of(order(2, 4, "Lyon")));
         assertThat(encoded.values().get(2).problem().orElseThrow()).contains("field 'apples'");
         produce("open-search", order(2, 4, "Lyon"), order(3, 4, "Nice"));
@@ -228,7 +229,13 @@ class SchemasOnABrokerTest {
         return ((Search.Response)
                         ask(
                                 new Search.Request(
-                                        "open-search", filter, List.of(), 10, OptionalInt.empty())))
+                                        "open-search",
+                                        filter,
+                                        List.of(),
+                                        10,
+                                        OptionalInt.empty(),
+                                        false,
+                                        List.of())))
                 .matches();
     }
 
@@ -255,7 +262,10 @@ class SchemasOnABrokerTest {
                         .toList();
 
         List<DecodedRecord> decoded =
-                ((DecodeRecords.Response) ask(new DecodeRecords.Request("unrelated", records)))
+                ((DecodeRecords.Response)
+                                ask(
+                                        new DecodeRecords.Request(
+                                                "unrelated", records, OptionalInt.empty())))
                         .records();
 
         assertThat(decoded).allMatch(each -> each.key().isEmpty());

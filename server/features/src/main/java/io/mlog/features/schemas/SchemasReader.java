@@ -219,7 +219,11 @@ final class SchemasReader {
         PageBuilder page = new PageBuilder(offset, maxRecords);
         reader().visit(fetched, page);
         return new FetchBatch.Response(
-                page.records, page.nextOffset, fetched.highWatermark(), fetched.logStartOffset());
+                page.records,
+                page.nextOffset,
+                fetched.highWatermark(),
+                fetched.logStartOffset(),
+                Optional.empty());
     }
 
     /** Copies keys and values until a page is full. */

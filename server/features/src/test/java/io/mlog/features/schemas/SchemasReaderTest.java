@@ -7,6 +7,7 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.schemas.log.RegistryLog.Page;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class SchemasReaderTest {
     }
 
     private static FetchBatch.Response fetched(long nextOffset, long highWatermark) {
-        return new FetchBatch.Response(List.of(), nextOffset, highWatermark, 0);
+        return new FetchBatch.Response(List.of(), nextOffset, highWatermark, 0, Optional.empty());
     }
 
     private static Page read(FetchBatch.Response... responses) {

@@ -115,7 +115,14 @@ class GroupFindingsTest {
                         List.of());
         var lag =
                 new DescribeLag.Lag(
-                        new PartitionOffset("t", 0, 5), 0, 5, 0, OptionalLong.empty(), false);
+                        new PartitionOffset("t", 0, 5),
+                        0,
+                        5,
+                        0,
+                        OptionalLong.empty(),
+                        false,
+                        List.of(),
+                        false);
 
         assertThat(new GroupLag(group, Map.of(partition, lag), NOW_MS).isPartial()).isFalse();
         assertThat(new GroupLag(group, Map.of(), NOW_MS).isPartial()).isTrue();

@@ -98,7 +98,8 @@ final class ClusterTextTest {
                                 4,
                                 0,
                                 outOfSync,
-                                OptionalLong.of(17))),
+                                OptionalLong.of(17),
+                                Optional.empty())),
                 new DescribeCluster.Raft(leader, 7, List.of("node-1", "node-2")));
     }
 }

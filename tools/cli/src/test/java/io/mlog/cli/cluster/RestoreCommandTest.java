@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class RestoreCommandTest {
     private static final RpcResponse PLAN =
             new RestoreCluster.Response(
-                    "source", 1, 0, Phase.PLANNED, 0, 0, false, List.of(), List.of());
+                    "source", 1, 0, Phase.PLANNED, 0, 0, false, List.of(), List.of(), 0, 0);
 
     private final StringWriter output = new StringWriter();
 

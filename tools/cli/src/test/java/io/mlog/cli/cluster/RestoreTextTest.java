@@ -27,7 +27,7 @@ class RestoreTextTest {
     }
 
     private static Response response(Phase phase, List<Topic> topics) {
-        return new Response("source", 1, 0, phase, 9, 9, false, topics, List.of());
+        return new Response("source", 1, 0, phase, 9, 9, false, topics, List.of(), 0, 0);
     }
 
     private static String lastOutput(List<Topic> planned) {

@@ -34,7 +34,17 @@ final class ListedTopicTest {
                                                 listed("release2"),
                                                 Optional.of(
                                                         new DescribeLoad.Topic(
-                                                                "release2", 3, 1, 3, 0, 0, 0))),
+                                                                "release2",
+                                                                3,
+                                                                1,
+                                                                3,
+                                                                0,
+                                                                0,
+                                                                0,
+                                                                0,
+                                                                0,
+                                                                Optional.empty(),
+                                                                Optional.empty()))),
                                         new ListedTopic(listed("silent"), Optional.empty()))))
                 .isEqualTo(
                         """
@@ -50,7 +60,9 @@ final class ListedTopicTest {
 
     @Test
     void aTieredTopicAddsTheRemoteSize() {
-        DescribeLoad.Topic load = new DescribeLoad.Topic("t", 3, 1, 3, 0, 0, 0, 5L << 40, 0);
+        DescribeLoad.Topic load =
+                new DescribeLoad.Topic(
+                        "t", 3, 1, 3, 0, 0, 0, 5L << 40, 0, Optional.empty(), Optional.empty());
 
         assertThat(ListedTopic.table(List.of(new ListedTopic(listed("t"), Optional.of(load)))))
                 .contains("REMOTE SIZE\n")
