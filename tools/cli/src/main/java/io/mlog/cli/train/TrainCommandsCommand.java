@@ -1,5 +1,6 @@
 package io.mlog.cli.train;
 
+import io.mlog.console.registry.SubjectVersion;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,10 @@ import picocli.CommandLine.Spec;
         footer = "  mlog train-commands")
 public final class TrainCommandsCommand implements Callable<Integer> {
     private static final int LINES = 30_000;
+    private static final String SCHEMA =
+            """
+            {"subject":"b","version":1,"id":2,"schema":"a","references":[{"name":"a","subject":"a","version":1}]}
+            """;
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -39,12 +44,15 @@ public final class TrainCommandsCommand implements Callable<Integer> {
         run("producer connect --help");
         run("topic list");
         run("topic describe --topic training");
+        run("topic list --output json");
         run("group list");
         run("cluster");
         run("why topic training");
         run("topic delete --topic training");
         run("--version");
         run("--help");
+        // A request to the schema registry would add the registry to the broker's cache.
+        SubjectVersion.parse(SCHEMA);
         return 0;
     }
 

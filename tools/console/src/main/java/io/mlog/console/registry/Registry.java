@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mlog.client.Schemas;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.services.text.ClosestName;
 import io.mlog.services.text.JsonText;
 import java.net.URLEncoder;
@@ -12,9 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Typed requests of the registry's REST API. Thread-safe. Every method blocks, and throws {@link
@@ -43,14 +46,25 @@ public final class Registry {
      */
     public record Level(String name, boolean own, String source) {}
 
+    // The parts of responses that this class reads, with the field names of the REST API.
+    private record Sample(@Nullable String sample) {}
+
+    private record Registered(int id) {}
+
+    private record Verdict(boolean is_compatible, @Nullable List<String> messages) {}
+
+    private record Config(String compatibilityLevel, String compatibilitySource) {}
+
+    private record Mode(String mode) {}
+
     /** Throws unless the broker has a registry that is enabled. */
     public void requireEnabled() {
-        get("/schemas/types").result();
+        get("/schemas/types").checked();
     }
 
     /** The subjects that the user may see, sorted. */
     public List<String> subjects() {
-        return get("/subjects").result().list(JsonValue::text).stream().sorted().toList();
+        return get("/subjects").listOf(String.class).stream().sorted().toList();
     }
 
     /** Passes the latest version of each subject with this prefix to {@code action}. */
@@ -58,7 +72,7 @@ public final class Registry {
         String uri =
                 "/schemas?latestOnly=true"
                         + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
-        forEach(uri, json -> action.accept(SubjectVersion.read(json)));
+        forEach(uri, each -> action.accept(each.toVersion()));
     }
 
     /**
@@ -68,15 +82,10 @@ public final class Registry {
     public void forEachVersion(BiConsumer<SubjectVersion, Boolean> action) {
         forEach(
                 "/schemas?format=pretty",
-                json ->
-                        action.accept(
-                                SubjectVersion.read(json),
-                                json.optional("metadata")
-                                        .or(() -> json.optional("ruleSet"))
-                                        .isPresent()));
+                each -> action.accept(each.toVersion(), each.hasMetadataOrRules()));
     }
 
-    private void forEach(String uri, Consumer<JsonValue> action) {
+    private void forEach(String uri, Consumer<SchemaResponse> action) {
         int offset = 0;
         int limit = PAGE;
         while (true) {
@@ -86,7 +95,7 @@ public final class Registry {
                 limit /= 2;
                 continue;
             }
-            List<JsonValue> page = reply.result().list(each -> each);
+            List<SchemaResponse> page = reply.listOf(SchemaResponse.class);
             page.forEach(action);
             if (page.size() < limit) {
                 return;
@@ -100,23 +109,24 @@ public final class Registry {
         Reply reply = get(path(subject) + "/versions/latest");
         return reply.is(Reply.NO_SUBJECT, Reply.NO_VERSION)
                 ? Optional.empty()
-                : Optional.of(SubjectVersion.read(reply.result()));
+                : Optional.of(SubjectVersion.parse(reply.checked().body()));
     }
 
     /** The version numbers of a subject, in ascending order. */
     public List<Integer> versions(String subject) {
-        return about(subject, get(path(subject) + "/versions")).list(JsonValue::number);
+        return about(subject, get(path(subject) + "/versions")).listOf(Integer.class);
     }
 
     /** A version with its indented text. */
     public SubjectVersion version(String subject, NumberOrLatest version) {
-        return SubjectVersion.read(
-                about(subject, get(path(subject) + "/versions/" + version + "?format=pretty")));
+        return SubjectVersion.parse(
+                about(subject, get(path(subject) + "/versions/" + version + "?format=pretty"))
+                        .body());
     }
 
     /** A schema with its indented text. */
     public Schema schema(int id) {
-        return Schema.read(get("/schemas/ids/" + id + "?format=pretty").result());
+        return get("/schemas/ids/" + id + "?format=pretty").as(SchemaResponse.class).toSchema();
     }
 
     /** A value of a schema as JSON; empty if the broker finds none, or is too old to build one. */
@@ -130,14 +140,12 @@ public final class Registry {
                                 + message.map(name -> "&message=" + encoded(name)).orElse(""));
         return reply.is(Reply.NO_ROUTE)
                 ? Optional.empty()
-                : reply.result().optional("sample").map(JsonValue::text);
+                : Optional.ofNullable(reply.as(Sample.class).sample());
     }
 
     /** The versions that use a schema. */
     public List<Use> uses(int id) {
-        return get("/schemas/ids/" + id + "/versions")
-                .result()
-                .list(use -> new Use(use.field("subject").text(), use.field("version").number()));
+        return get("/schemas/ids/" + id + "/versions").listOf(Use.class);
     }
 
     /** The version of a subject that has this schema. */
@@ -145,7 +153,7 @@ public final class Registry {
         Reply reply = call("POST", path(subject) + normalized(normalize), JsonText.of(schema));
         return reply.is(Reply.NO_SUBJECT, Reply.NO_SCHEMA)
                 ? Optional.empty()
-                : Optional.of(SubjectVersion.read(reply.result()));
+                : Optional.of(SubjectVersion.parse(reply.checked().body()));
     }
 
     /** Registers a schema, and returns its ID. */
@@ -154,9 +162,8 @@ public final class Registry {
                         "POST",
                         path(subject) + "/versions" + normalized(normalize),
                         JsonText.of(schema))
-                .result()
-                .field("id")
-                .number();
+                .as(Registered.class)
+                .id();
     }
 
     /**
@@ -169,12 +176,13 @@ public final class Registry {
         String uri =
                 "/compatibility%s/versions%s?verbose=true"
                         .formatted(path(subject), version.map(one -> "/" + one).orElse(""));
-        JsonValue verdict = about(subject, call("POST", uri, JsonText.of(schema)));
-        if (verdict.field("is_compatible").isTrue()) {
+        Verdict verdict = about(subject, call("POST", uri, JsonText.of(schema))).as(Verdict.class);
+        if (verdict.is_compatible()) {
             return List.of();
         }
-        List<String> reasons = verdict.list("messages", JsonValue::text);
-        return reasons.isEmpty() ? List.of("The registry gave no reason.") : reasons;
+        return verdict.messages() == null || verdict.messages().isEmpty()
+                ? List.of("The registry gave no reason.")
+                : verdict.messages();
     }
 
     /**
@@ -191,12 +199,12 @@ public final class Registry {
             }
             reply = call("DELETE", path(subject) + "?permanent=true", "");
         }
-        return about(subject, reply).list(JsonValue::number);
+        return about(subject, reply).listOf(Integer.class);
     }
 
     /** Gives up the schemas that the registry has lost. */
     public void acceptLoss() {
-        call("DELETE", "/schemas/lost", "").result();
+        call("DELETE", "/schemas/lost", "").checked();
     }
 
     /** Deletes one version in the same way, and returns its number. */
@@ -204,34 +212,35 @@ public final class Registry {
         String versions = path(subject) + "/versions/";
         Reply soft = call("DELETE", versions + version, "");
         if (!permanent) {
-            return about(subject, soft).number();
+            return about(subject, soft).as(Integer.class);
         }
         // After the soft delete, "latest" means another version.
         int number =
                 soft.is(Reply.VERSION_ALREADY_DELETED) && version.number().isPresent()
                         ? version.number().getAsInt()
-                        : about(subject, soft).number();
-        return about(subject, call("DELETE", versions + number + "?permanent=true", "")).number();
+                        : about(subject, soft).as(Integer.class);
+        return about(subject, call("DELETE", versions + number + "?permanent=true", ""))
+                .as(Integer.class);
     }
 
     /** The level that applies to a subject, or the global level. */
     public Level level(Optional<String> subject) {
-        JsonValue config = get(configPath(subject) + "?defaultToGlobal=true&verbose=true").result();
-        String source = config.field("compatibilitySource").text();
-        return new Level(
-                config.field("compatibilityLevel").text(), source.equals("subject"), source);
+        Config config =
+                get(configPath(subject) + "?defaultToGlobal=true&verbose=true").as(Config.class);
+        String source = config.compatibilitySource();
+        return new Level(config.compatibilityLevel(), source.equals("subject"), source);
     }
 
     /** Sets the level of a subject, or the global level. */
     public void setLevel(Optional<String> subject, String level) {
-        call("PUT", configPath(subject), JsonText.of(Map.of("compatibility", level))).result();
+        call("PUT", configPath(subject), JsonText.of(Map.of("compatibility", level))).checked();
     }
 
     /** Removes the configuration of a subject, or the global one, if there is any. */
     public void resetLevel(Optional<String> subject) {
         Reply reply = call("DELETE", configPath(subject), "");
         if (!reply.is(Reply.NO_OWN_LEVEL, Reply.NO_SUBJECT)) {
-            reply.result();
+            reply.checked();
         }
     }
 
@@ -241,9 +250,10 @@ public final class Registry {
         resetLevel(Optional.of(subject));
         own.remove("compatibilityLevel");
         Map<?, ?> inherited = config(subject);
-        own.entrySet().removeIf(field -> field.getValue().equals(inherited.get(field.getKey())));
+        own.entrySet()
+                .removeIf(field -> Objects.equals(field.getValue(), inherited.get(field.getKey())));
         if (!own.isEmpty()) {
-            call("PUT", configPath(Optional.of(subject)), JsonText.of(own)).result();
+            call("PUT", configPath(Optional.of(subject)), JsonText.of(own)).checked();
         }
     }
 
@@ -254,8 +264,7 @@ public final class Registry {
     }
 
     private Map<?, ?> config(String subject) {
-        return (Map<?, ?>)
-                get(configPath(Optional.of(subject)) + "?defaultToGlobal=true").result().value();
+        return get(configPath(Optional.of(subject)) + "?defaultToGlobal=true").fields();
     }
 
     /** The mode that applies to a subject, or the global mode. */
@@ -263,9 +272,8 @@ public final class Registry {
         return get("/mode"
                         + subject.map(name -> "/" + segment(name)).orElse("")
                         + "?defaultToGlobal=true")
-                .result()
-                .field("mode")
-                .text();
+                .as(Mode.class)
+                .mode();
     }
 
     /** A question such as {@code ; did you mean 'orders-value'?}, or nothing. */
@@ -283,13 +291,13 @@ public final class Registry {
     }
 
     /** The result of a request about a subject, with a better message if the subject is unknown. */
-    private JsonValue about(String subject, Reply reply) {
+    private Reply about(String subject, Reply reply) {
         if (reply.is(Reply.NO_SUBJECT)) {
             throw new MlogException(
                     ErrorCode.RESOURCE_NOT_FOUND,
                     "subject '" + subject + "' does not exist" + suggestion(subject));
         }
-        return reply.result();
+        return reply.checked();
     }
 
     private Reply get(String uri) {
@@ -297,7 +305,8 @@ public final class Registry {
     }
 
     private Reply call(String method, String uri, String body) {
-        return Reply.of(schemas.call(method, uri, body));
+        CallSchemaRegistry.Response response = schemas.call(method, uri, body);
+        return new Reply(response.status(), response.body());
     }
 
     private static String normalized(boolean normalize) {

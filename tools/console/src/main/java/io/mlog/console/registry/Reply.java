@@ -1,12 +1,15 @@
 package io.mlog.console.registry;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.CallSchemaRegistry;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
-/** A parsed response of the REST API: a result or an error. */
-record Reply(int status, JsonValue body) {
+/** A response of the REST API: a result or an error, as JSON. */
+record Reply(int status, String body) {
     static final int NO_ROUTE = 404;
     static final int NO_SUBJECT = 40401;
     static final int NO_VERSION = 40402;
@@ -16,23 +19,53 @@ record Reply(int status, JsonValue body) {
     static final int NO_OWN_LEVEL = 40408;
     static final int TOO_LARGE = 42209;
 
-    static Reply of(CallSchemaRegistry.Response response) {
-        return new Reply(response.status(), new JsonValue(response.json()));
-    }
+    private record Failure(int error_code, String message) {}
 
     /** Whether this is an error with one of these codes. */
     boolean is(int... errorCodes) {
         return isError()
-                && IntStream.of(errorCodes)
-                        .anyMatch(code -> code == body.field("error_code").number());
+                && IntStream.of(errorCodes).anyMatch(code -> code == failure().error_code());
     }
 
-    /** The result; throws the error with the registry's message. */
-    JsonValue result() {
+    /** Returns this reply, or throws the error with the registry's message. */
+    Reply checked() {
         if (isError()) {
-            throw new MlogException(errorCode(), body.field("message").text());
+            throw new MlogException(errorCode(), failure().message());
         }
-        return body;
+        return this;
+    }
+
+    /** The result. Fields that the type does not declare are ignored. */
+    <T> T as(Class<T> type) {
+        return checked().parsed(() -> JSON.std.beanFrom(type, body));
+    }
+
+    /** The elements of a result that is an array. */
+    <T> List<T> listOf(Class<T> type) {
+        return checked().parsed(() -> JSON.std.listOfFrom(type, body));
+    }
+
+    /** The fields of a result that is an object. */
+    Map<String, Object> fields() {
+        return checked().parsed(() -> JSON.std.mapFrom(body));
+    }
+
+    private Failure failure() {
+        return parsed(() -> JSON.std.beanFrom(Failure.class, body));
+    }
+
+    private interface Parsing<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T parsed(Parsing<T> parsing) {
+        try {
+            return parsing.run();
+        } catch (IOException e) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "unexpected response from the schema registry: " + e.getMessage());
+        }
     }
 
     private boolean isError() {

@@ -55,20 +55,6 @@ public record Schema(String schemaType, List<Reference> references, String schem
         }
     }
 
-    static Schema read(JsonValue json) {
-        return new Schema(
-                json.optional("schemaType").map(JsonValue::text).orElse("AVRO"),
-                json.list("references", Schema::reference),
-                json.field("schema").text());
-    }
-
-    private static Reference reference(JsonValue json) {
-        return new Reference(
-                json.field("name").text(),
-                json.field("subject").text(),
-                json.field("version").number());
-    }
-
     /** The differences of the text and of the references from an older schema. */
     public List<LineDiff.Hunk> changesSince(Schema older) {
         return LineDiff.between(older.lines(), lines());

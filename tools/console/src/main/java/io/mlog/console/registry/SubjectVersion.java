@@ -2,12 +2,9 @@ package io.mlog.console.registry;
 
 /** One version of a subject, with the ID of its schema. */
 public record SubjectVersion(String subject, int version, int id, Schema schema) {
-    static SubjectVersion read(JsonValue json) {
-        return new SubjectVersion(
-                json.field("subject").text(),
-                json.field("version").number(),
-                json.field("id").number(),
-                Schema.read(json));
+    /** Reads a version as the REST API returns it. */
+    public static SubjectVersion parse(String json) {
+        return new Reply(200, json).as(SchemaResponse.class).toVersion();
     }
 
     /** A version without its text, for lists. */
