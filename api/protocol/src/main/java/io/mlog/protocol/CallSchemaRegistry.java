@@ -29,14 +29,5 @@ public final class CallSchemaRegistry {
             implements RpcRequest<Response> {}
 
     /** The HTTP status and the JSON body, also of an error. */
-    public record Response(int status, String body) implements RpcResponse {
-        /**
-         * Parses the body into maps, lists, strings, numbers and booleans. Nulls are omitted.
-         *
-         * @throws io.mlog.model.MlogException if the body is not JSON
-         */
-        public Object json() {
-            return JsonTree.parse(body);
-        }
-    }
+    public record Response(int status, String body) implements RpcResponse {}
 }

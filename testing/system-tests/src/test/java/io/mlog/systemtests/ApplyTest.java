@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.client.Login;
@@ -330,13 +331,23 @@ class ApplyTest {
                 "schemas: {forced: {versions: [{type: avro, schema: '\"%s\"', unchecked: %s}]}}";
         apply(text.formatted("int", false)).ok();
         admin.schemas().call("PUT", "/config/forced", "{\"normalize\":true}");
-        Object config = admin.schemas().call("GET", "/config/forced?verbose=true", "").json();
+        Object config =
+                new ObjectMapper()
+                        .readTree(
+                                admin.schemas()
+                                        .call("GET", "/config/forced?verbose=true", "")
+                                        .body());
 
         assertThat(apply(text.formatted("string", false)).err()).contains("incompatible");
         apply(text.formatted("string", true)).ok();
 
         assertThat(registry.versions("forced")).containsExactly(1, 2);
-        assertThat(admin.schemas().call("GET", "/config/forced?verbose=true", "").json())
+        assertThat(
+                        new ObjectMapper()
+                                .readTree(
+                                        admin.schemas()
+                                                .call("GET", "/config/forced?verbose=true", "")
+                                                .body()))
                 .isEqualTo(config);
     }
 

@@ -3,6 +3,7 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.UserGroups;
@@ -12,9 +13,8 @@ import io.mlog.model.Acl;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.RoleMember;
-import io.mlog.protocol.JsonTree;
 import io.mlog.protocol.oauth.Tokens;
-import java.util.HashMap;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,9 +159,12 @@ final class SignInTokensTest {
     }
 
     private static String signed(String members) {
-        Map<String, Object> claims = new HashMap<>();
-        ((Map<?, ?>) JsonTree.parse("{" + members.replace('\'', '"') + "}"))
-                .forEach((name, value) -> claims.put((String) name, value));
+        Map<String, Object> claims;
+        try {
+            claims = JSONObjectUtils.parse("{" + members.replace('\'', '"') + "}");
+        } catch (ParseException e) {
+            throw new AssertionError(e);
+        }
         return issuer.sign(claims);
     }
 

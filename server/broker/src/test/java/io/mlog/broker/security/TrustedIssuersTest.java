@@ -3,14 +3,14 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.UserGroups;
 import io.mlog.fixtures.TestIssuer;
-import io.mlog.protocol.JsonTree;
+import java.text.ParseException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,9 +72,12 @@ final class TrustedIssuersTest {
     }
 
     private static String withClaims(String json, String... settings) {
-        Map<String, Object> claims = new HashMap<>();
-        ((Map<?, ?>) JsonTree.parse(json.replace('\'', '"')))
-                .forEach((name, value) -> claims.put((String) name, value));
+        Map<String, Object> claims;
+        try {
+            claims = JSONObjectUtils.parse(json.replace('\'', '"'));
+        } catch (ParseException e) {
+            throw new AssertionError(e);
+        }
         return outcome(
                 issuer.sign(claims),
                 Stream.concat(
