@@ -208,7 +208,7 @@ public final class SecuritySettings {
                     "sealing",
                     NodeConfig.Sealing.REQUIRED,
                     NodeConfig.Sealing.class,
-                    "Encryption of gossip and Raft when cluster-key is set. required: reject nodes that have no key; optional: use plaintext with those nodes. ");
+                    "Encryption of gossip and Raft when cluster-key is set. required: reject nodes that have no key; optional: use plaintext with those nodes.");
     public static final Setting<Boolean> INSECURE =
             flag(
                     "insecure",

@@ -280,11 +280,7 @@ public final class StoredAccess implements SecurityService {
     }
 
     private CompletableFuture<Void> submit(Caller caller, MetadataCommand.ChangeAccess command) {
-        MetadataImage image = log.image();
-        if (image.level() < command.level()) {
-            return preview(
-                    image, command); // Refuses. An older node could not even read the command.
-        }
+
         CompletableFuture<Long> made = log.submit(command).thenApply(StoredAccess::index);
         for (AccessEdit edit : command.edits()) {
             made = audited(caller, edit, made);
