@@ -1,8 +1,6 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.client.AdminClient;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
@@ -12,9 +10,7 @@ import io.mlog.protocol.DescribeCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Raises {@code max-metadata-version} to the version that the brokers support. */
 @Command(
@@ -26,32 +22,27 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog cluster finish-upgrade")
-public final class FinishUpgradeCommand implements Callable<Integer> {
+public final class FinishUpgradeCommand extends ConfirmedCommand {
     private static final String SETTING = "max-metadata-version";
 
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
-    public Integer call() {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<DescribeCluster.Node> nodes = admin.describeCluster().nodes();
-            int version = commonVersion(nodes);
-            String warning =
-                    "finishing the upgrade is final: once the cluster has metadata version %d, the brokers cannot be rolled back to a release that lacks it."
-                            .formatted(version);
-            if (!confirmation.warnAndAsk(connect, admin, List.of(warning))) {
-                return 1;
-            }
-            set(admin, Optional.empty(), Optional.of(Integer.toString(version)));
-            nodes.forEach(node -> set(admin, Optional.of(node.id()), Optional.empty()));
-            output.tell(
-                    "%s is now %d: the controller raises the metadata version within a few seconds"
-                            .formatted(SETTING, version),
-                    "version",
-                    version);
+    protected int run() {
+        List<DescribeCluster.Node> nodes = admin().describeCluster().nodes();
+        int version = commonVersion(nodes);
+        String warning =
+                "finishing the upgrade is final: once the cluster has metadata version %d, the brokers cannot be rolled back to a release that lacks it."
+                        .formatted(version);
+        if (!warnAndConfirm(List.of(warning))) {
+            return 1;
         }
+        set(admin(), Optional.empty(), Optional.of(Integer.toString(version)));
+        nodes.forEach(node -> set(admin(), Optional.of(node.id()), Optional.empty()));
+        output.tell(
+                "%s is now %d: the controller raises the metadata version within a few seconds"
+                        .formatted(SETTING, version),
+                "version",
+                version);
         return 0;
     }
 

@@ -1,10 +1,8 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.admin.Inspector;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.ByteSize;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -12,11 +10,7 @@ import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ScrubReplicas;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Has every broker check its replicas, and waits for the results. */
 @Command(
@@ -28,35 +22,30 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog cluster scrub")
-final class ScrubCommand implements Callable<Integer> {
+final class ScrubCommand extends AdminCommand {
     private static final long POLL_MS = 250;
     private static final int POLLS_PER_PROGRESS_LINE = 20;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     private boolean intact = true;
 
     @Override
-    public Integer call() throws InterruptedException {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<DescribeCluster.Node> running = new ArrayList<>(admin.describeCluster().nodes());
-            running.removeIf(node -> poll(admin, node, 0));
-            for (int polls = 1; !running.isEmpty(); polls++) {
-                Thread.sleep(POLL_MS);
-                int number = polls;
-                running.removeIf(node -> poll(admin, node, number));
-            }
+    protected int run() throws InterruptedException {
+        List<DescribeCluster.Node> running = new ArrayList<>(admin().describeCluster().nodes());
+        running.removeIf(node -> poll(node, 0));
+        for (int polls = 1; !running.isEmpty(); polls++) {
+            Thread.sleep(POLL_MS);
+            int number = polls;
+            running.removeIf(node -> poll(node, number));
         }
         return intact ? 0 : 1;
     }
 
     /** The first poll starts the check. Returns whether the broker's result was printed. */
-    private boolean poll(AdminClient admin, DescribeCluster.Node node, int number) {
+    private boolean poll(DescribeCluster.Node node, int number) {
         ScrubReplicas.Response scrub;
         try {
-            scrub = new Inspector(admin).query(node.addr(), new ScrubReplicas.Request(number == 0));
+            scrub = new Inspector(admin()).query(node.addr(), new ScrubReplicas.Request(number == 0));
         } catch (MlogException failure) {
             notChecked(node, failure.reason());
             return true;

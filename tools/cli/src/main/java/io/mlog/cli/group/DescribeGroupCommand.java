@@ -3,20 +3,14 @@ package io.mlog.cli.group;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.why.GroupLag;
 import io.mlog.admin.why.ShareProgress;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
-import io.mlog.client.AdminClient;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.model.TopicPartition;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Describes a consumer group or a share group. */
 @Command(
@@ -30,33 +24,24 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog group describe billing", "  mlog group describe billing --output json"})
-final class DescribeGroupCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
+final class DescribeGroupCommand extends AdminCommand {
     @Mixin private GroupOption group = new GroupOption();
 
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description = "Output format (default: plain). json prints one object.")
-    private Output output = Output.PLAIN;
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = group.name();
         PrintWriter out = spec.commandLine().getOut();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            GroupOverview overview = admin.describeGroup(name);
-            GroupLag lag = new Inspector(admin).lag(name);
-            Optional<ShareProgress> share = lag.share();
-            Map<TopicPartition, Long> uncommitted = lag.uncommitted();
-            if (share.isPresent()) {
-                out.print(ShareDescription.of(admin, lag, share.get(), output == Output.JSON));
-            } else if (output == Output.JSON) {
-                out.println(GroupJson.of(overview, uncommitted));
-            } else {
-                out.print(GroupText.describe(overview, uncommitted));
-            }
+        GroupOverview overview = admin().describeGroup(name);
+        GroupLag lag = new Inspector(admin()).lag(name);
+        Optional<ShareProgress> share = lag.share();
+        Map<TopicPartition, Long> uncommitted = lag.uncommitted();
+        if (share.isPresent()) {
+            out.print(ShareDescription.of(admin(), lag, share.get(), output.isJson()));
+        } else if (output.isJson()) {
+            out.println(GroupJson.of(overview, uncommitted));
+        } else {
+            out.print(GroupText.describe(overview, uncommitted));
         }
         out.flush();
         return 0;

@@ -3,23 +3,17 @@ package io.mlog.cli.group;
 import io.mlog.admin.GroupList;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.why.GroupLag;
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Gaps;
 import io.mlog.cli.terminal.Names;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
 import io.mlog.cli.why.FindingJson;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.Finding;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Tells how far groups are behind in time. */
 @Command(
@@ -32,11 +26,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog group lag", "  mlog group lag billing --output json"})
-final class GroupLagCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class GroupLagCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "GROUP",
@@ -50,16 +40,13 @@ final class GroupLagCommand implements Callable<Integer> {
     private Optional<String> option = Optional.empty();
 
     @Override
-    public Integer call() {
+    protected int run() {
         Optional<String> group = Names.optional(spec, "group", argument, option);
-        GroupList<GroupLag> list;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            list =
-                    group.isPresent()
-                            ? new GroupList<>(
-                                    List.of(new Inspector(admin).lag(group.get())), List.of())
-                            : new Inspector(admin).listLags(_ -> true);
-        }
+        GroupList<GroupLag> list =
+                group.isPresent()
+                        ? new GroupList<>(
+                                List.of(new Inspector(admin()).lag(group.get())), List.of())
+                        : new Inspector(admin()).listLags(_ -> true);
         List<GroupLag> lags = list.groups();
         Table table = new Table("GROUP", "LAG (SECONDS)", "LAG (RECORDS)", "REASON");
         for (GroupLag lag : lags) {

@@ -3,8 +3,7 @@ package io.mlog.cli.group;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.PendingDeadLetters;
 import io.mlog.admin.why.GroupLag;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.ListGroups;
 import io.mlog.services.groups.GroupListing;
@@ -13,12 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lists the groups by name. */
 @Command(
@@ -31,28 +25,16 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog group list", "  mlog group list --output json"})
-final class ListGroupsCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description = "Output format (default: plain). json prints one object per group.")
-    private Output output = Output.PLAIN;
-
+final class ListGroupsCommand extends AdminCommand {
     @Override
-    public Integer call() {
+    protected int run() {
         List<ListGroups.Group> groups;
         Map<String, GroupLag> lags = new HashMap<>();
-        Map<String, PendingDeadLetters> deadLetters;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            groups = admin.listGroups();
-            lags(admin).forEach(lag -> lags.put(lag.group().group(), lag));
-            deadLetters = new Inspector(admin).deadLetters(List.copyOf(lags.values()));
-        }
+        groups = admin().listGroups();
+        lags(admin()).forEach(lag -> lags.put(lag.group().group(), lag));
+        Map<String, PendingDeadLetters> deadLetters = new Inspector(admin()).deadLetters(List.copyOf(lags.values()));
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case PLAIN -> out.print(GroupText.list(groups, lags, deadLetters));
             case JSON ->
                     groups.forEach(group ->

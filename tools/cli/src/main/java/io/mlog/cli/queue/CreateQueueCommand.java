@@ -7,8 +7,7 @@ import static io.mlog.services.shares.QueueDefaults.RESET;
 
 import io.mlog.admin.Replay;
 import io.mlog.admin.why.ShareProgress;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.cli.topic.TopicOption;
@@ -38,13 +37,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Sets up a topic, a share group and a dead-letter topic. Every step can be repeated. */
 @Command(
@@ -61,13 +57,10 @@ import picocli.CommandLine.Spec;
             "  mlog queue create jobs",
             "  mlog queue create mails --group senders --backoff 10s --max-deliveries 20"
         })
-final class CreateQueueCommand implements Callable<Integer> {
+final class CreateQueueCommand extends AdminCommand {
     private static final String ENABLE = "errors.deadletterqueue.group.enable";
     private static final String MAX_BYTES = "max.message.bytes";
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
     @Mixin private TopicOption topicOption = new TopicOption();
 
     @Option(
@@ -139,87 +132,85 @@ final class CreateQueueCommand implements Callable<Integer> {
     private final List<String> report = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = topicOption.name();
         Map<String, String> plainConfigs = new HashMap<>(Unit.plain(topicConfigs));
         // The delay counts from a record's timestamp, which a producer would otherwise choose.
         delay.ifPresent(_ -> plainConfigs.putIfAbsent("message.timestamp.type", "LogAppendTime"));
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Set<String> existing =
-                    admin.listTopics().stream()
-                            .map(ListTopics.Topic::name)
-                            .collect(Collectors.toSet());
-            String topic =
-                    TopicName.check(
-                            existing.contains(name)
-                                    ? name
-                                    : topicOfGroup(admin, name).orElse(name));
-            String group = groupOption.orElse(name);
-            checkType(admin, group);
-            Map<String, String> present = new HashMap<>();
-            admin.describeGroupConfigs(group).configs().stream()
-                    .filter(config -> config.source().equals("group"))
-                    .forEach(config ->
-                            config.value()
-                                    .filter(value -> !value.isBlank())
-                                    .ifPresent(value -> present.put(config.name(), value.strip())));
-            String letters = deadLetterTopic(admin, topic, present);
-            Map<String, String> configs = groupConfigs(present, letters);
+        Set<String> existing =
+                admin().listTopics().stream()
+                        .map(ListTopics.Topic::name)
+                        .collect(Collectors.toSet());
+        String topic =
+                TopicName.check(
+                        existing.contains(name)
+                                ? name
+                                : topicOfGroup(name).orElse(name));
+        String group = groupOption.orElse(name);
+        checkType(admin(), group);
+        Map<String, String> present = new HashMap<>();
+        admin().describeGroupConfigs(group).configs().stream()
+                .filter(config -> config.source().equals("group"))
+                .forEach(config ->
+                        config.value()
+                                .filter(value -> !value.isBlank())
+                                .ifPresent(value -> present.put(config.name(), value.strip())));
+        String letters = deadLetterTopic(topic, present);
+        Map<String, String> configs = groupConfigs(present, letters);
 
-            List<Change> changes = new ArrayList<>();
-            if (!existing.contains(letters)) {
-                changes.add(creation(letters, Optional.of(1), deadLetterConfigs()));
-                changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
-            } else if (!deadLetterEdits(admin, letters).isEmpty()) {
-                changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
-            }
-            if (!existing.contains(topic)) {
-                changes.add(creation(topic, partitions, plainConfigs));
-                changes.add(Change.require(Operation.READ, topic));
-            }
-            if (!configs.equals(present)) {
-                changes.add(Change.of(Action.ALTER_CONFIGS, group, edits(present, configs)));
-            }
-            Changes.run(admin, changes, true);
-
-            // Workers may be running: the group needs its dead-letter topic before its configs, and
-            // its configs before its topic.
-            create(admin, letters, Optional.of(1), deadLetterConfigs());
-            configure(admin, group, present, configs);
-            if (!create(admin, topic, partitions, plainConfigs)
-                    && (partitions.isPresent()
-                            || replicas.isPresent()
-                            || !topicConfigs.isEmpty())) {
-                warn(
-                        "the existing topic %s keeps its partitions, replicas and configs"
-                                .formatted(topic));
-            }
-            adaptDeadLetterTopic(admin, topic, letters);
-            if ("earliest".equalsIgnoreCase(configs.get(RESET))) {
-                ShareStart.create(admin, group, topic);
-                if (existing.contains(letters) && !present.containsKey(DeadLetterConfigs.TOPIC)) {
-                    // What the topic has lost until now was not this group's.
-                    Replay.startAtOldest(admin, group, letters);
-                }
-            } else {
-                warn(
-                        "the group keeps its own %s, so it can skip records that are sent before its first worker starts"
-                                .formatted(RESET));
-            }
-            report.add(
-                    "share group %s is ready, with these configs:".formatted(Printable.of(group)));
-            Unit.exact(configs).forEach((config, value) -> report.add("  " + config + "=" + value));
-            output.tell(
-                    String.join("\n", report),
-                    "topic",
-                    topic,
-                    "group",
-                    group,
-                    "deadLetterTopic",
-                    letters,
-                    "configs",
-                    configs);
+        List<Change> changes = new ArrayList<>();
+        if (!existing.contains(letters)) {
+            changes.add(creation(letters, Optional.of(1), deadLetterConfigs()));
+            changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
+        } else if (!deadLetterEdits(letters).isEmpty()) {
+            changes.add(Change.require(Operation.ALTER_CONFIGS, letters));
         }
+        if (!existing.contains(topic)) {
+            changes.add(creation(topic, partitions, plainConfigs));
+            changes.add(Change.require(Operation.READ, topic));
+        }
+        if (!configs.equals(present)) {
+            changes.add(Change.of(Action.ALTER_CONFIGS, group, edits(present, configs)));
+        }
+        Changes.run(admin(), changes, true);
+
+        // Workers may be running: the group needs its dead-letter topic before its configs, and
+        // its configs before its topic.
+        create(letters, Optional.of(1), deadLetterConfigs());
+        configure(admin(), group, present, configs);
+        if (!create(topic, partitions, plainConfigs)
+                && (partitions.isPresent()
+                        || replicas.isPresent()
+                        || !topicConfigs.isEmpty())) {
+            warn(
+                    "the existing topic %s keeps its partitions, replicas and configs"
+                            .formatted(topic));
+        }
+        adaptDeadLetterTopic(topic, letters);
+        if ("earliest".equalsIgnoreCase(configs.get(RESET))) {
+            ShareStart.create(admin(), group, topic);
+            if (existing.contains(letters) && !present.containsKey(DeadLetterConfigs.TOPIC)) {
+                // What the topic has lost until now was not this group's.
+                Replay.startAtOldest(admin(), group, letters);
+            }
+        } else {
+            warn(
+                    "the group keeps its own %s, so it can skip records that are sent before its first worker starts"
+                            .formatted(RESET));
+        }
+        report.add(
+                "share group %s is ready, with these configs:".formatted(Printable.of(group)));
+        Unit.exact(configs).forEach((config, value) -> report.add("  " + config + "=" + value));
+        output.tell(
+                String.join("\n", report),
+                "topic",
+                topic,
+                "group",
+                group,
+                "deadLetterTopic",
+                letters,
+                "configs",
+                configs);
         return 0;
     }
 
@@ -227,11 +218,11 @@ final class CreateQueueCommand implements Callable<Integer> {
      * The only topic of the share group with this name, unless an option says that the name is a
      * topic's.
      */
-    private Optional<String> topicOfGroup(AdminClient admin, String name) {
+    private Optional<String> topicOfGroup(String name) {
         return groupOption.isPresent()
                         || spec.commandLine().getParseResult().hasMatchedOption("--topic")
                 ? Optional.empty()
-                : Queue.named(admin, name)
+                : Queue.named(admin(), name)
                         .map(Queue::topics)
                         .filter(topics -> topics.size() == 1)
                         .map(List::getFirst);
@@ -272,8 +263,8 @@ final class CreateQueueCommand implements Callable<Integer> {
         }
     }
 
-    private String deadLetterTopic(AdminClient admin, String topic, Map<String, String> present) {
-        Optional<String> prefix = prefix(admin);
+    private String deadLetterTopic(String topic, Map<String, String> present) {
+        Optional<String> prefix = prefix(admin());
         String before = present.get(DeadLetterConfigs.TOPIC);
         String name =
                 deadLetterTopic.orElse(before != null ? before : prefix.orElse("dlq.") + topic);
@@ -345,10 +336,9 @@ final class CreateQueueCommand implements Callable<Integer> {
     }
 
     /** Returns false if the topic exists. */
-    private boolean create(
-            AdminClient admin, String name, Optional<Integer> count, Map<String, String> configs) {
+    private boolean create(String name, Optional<Integer> count, Map<String, String> configs) {
         try {
-            admin.createTopic(
+            admin().createTopic(
                     new CreateTopic.Request(name, number(replicas), number(count), configs));
             report.add("created topic " + name);
             return true;
@@ -362,26 +352,26 @@ final class CreateQueueCommand implements Callable<Integer> {
     }
 
     /** A record whose dead letter does not fit would stall its partition. */
-    private void adaptDeadLetterTopic(AdminClient admin, String topic, String letters) {
+    private void adaptDeadLetterTopic(String topic, String letters) {
         long neededBytes =
                 QueueDefaults.deadLetterBytes(
-                        Long.parseLong(checkedConfigs(admin, topic).getOrDefault(MAX_BYTES, "0")));
-        Map<String, String> present = checkedConfigs(admin, letters);
-        Map<String, Optional<String>> changes = deadLetterEdits(admin, letters);
+                        Long.parseLong(checkedConfigs(topic).getOrDefault(MAX_BYTES, "0")));
+        Map<String, String> present = checkedConfigs(letters);
+        Map<String, Optional<String>> changes = deadLetterEdits(letters);
         if (present.containsKey(MAX_BYTES)
                 && Long.parseLong(present.get(MAX_BYTES)) < neededBytes) {
             changes.put(MAX_BYTES, Optional.of(Long.toString(neededBytes)));
         }
         if (!changes.isEmpty()) {
-            admin.alterTopic(letters, changes);
+            admin().alterTopic(letters, changes);
         }
     }
 
     /** What an existing topic lacks to accept and keep dead letters. */
-    private Map<String, Optional<String>> deadLetterEdits(AdminClient admin, String letters) {
+    private Map<String, Optional<String>> deadLetterEdits(String letters) {
         Map<String, Optional<String>> changes = new HashMap<>();
         // A limit of the topic's own is somebody's choice, but an inherited one is not.
-        for (DescribeTopic.Config config : admin.describeTopic(letters).configs()) {
+        for (DescribeTopic.Config config : admin().describeTopic(letters).configs()) {
             String wanted = deadLetterConfigs().get(config.name());
             boolean required =
                     config.name().equals(ENABLE)
@@ -397,9 +387,9 @@ final class CreateQueueCommand implements Callable<Integer> {
     }
 
     /** Returns a topic's configs, and warns if the topic is compacted. */
-    private Map<String, String> checkedConfigs(AdminClient admin, String topic) {
+    private Map<String, String> checkedConfigs(String topic) {
         Map<String, String> configs = new HashMap<>();
-        admin.describeTopic(topic)
+        admin().describeTopic(topic)
                 .configs()
                 .forEach(config ->
                         config.value()

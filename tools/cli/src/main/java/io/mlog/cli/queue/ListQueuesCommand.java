@@ -4,20 +4,14 @@ import io.mlog.admin.GroupList;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.PendingDeadLetters;
 import io.mlog.admin.why.ShareProgress;
-import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Gaps;
-import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.AdminClient;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Lists the share groups with their topics and dead letters. */
 @Command(
@@ -26,23 +20,14 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog queue list", "  mlog queue list --output json"})
-final class ListQueuesCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+final class ListQueuesCommand extends AdminCommand {
     @Override
-    public Integer call() {
-        List<Queue> queues;
-        List<String> gaps;
-        Map<String, PendingDeadLetters> deadLetters;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            GroupList<Queue> list = Queue.all(admin);
-            queues = list.groups();
-            gaps = list.gaps();
-            deadLetters =
-                    new Inspector(admin).deadLetters(queues.stream().map(Queue::lag).toList());
-        }
+    protected int run() {
+        GroupList<Queue> list = Queue.all(admin());
+        List<Queue> queues = list.groups();
+        List<String> gaps = list.gaps();
+        Map<String, PendingDeadLetters> deadLetters =
+                new Inspector(admin()).deadLetters(queues.stream().map(Queue::lag).toList());
         Table table =
                 new Table(
                         "GROUP",

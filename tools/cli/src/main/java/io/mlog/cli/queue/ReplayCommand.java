@@ -3,9 +3,7 @@ package io.mlog.cli.queue;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.PendingDeadLetters;
 import io.mlog.admin.Replay;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
@@ -22,16 +20,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Previews a {@link Replay}, asks for confirmation, and runs it. */
 @Command(
@@ -49,15 +44,11 @@ import picocli.CommandLine.Spec;
             "  mlog queue replay jobs --since -2h --yes",
             "  mlog queue replay jobs --offset 17 --skip"
         })
-final class ReplayCommand implements Callable<Integer> {
+final class ReplayCommand extends ConfirmedCommand {
     private static final int SHOWN_CHARS = 40;
     private static final long STOP_WAIT_SECONDS = 5;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
     @Mixin private QueueOption queue = new QueueOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topic",
@@ -117,76 +108,74 @@ final class ReplayCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Override
-    public Integer call() {
+    protected int run() {
         queue.check();
         RecordFilter filter = filter();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            String name = queue.group(admin);
-            Replay replay = new Replay(admin, name, topic, filter);
-            List<Replay.Range> ranges = ranges(replay);
-            ReplayTotals totals = run(replay, Replay.Action.PREVIEW, ranges);
-            printPlan(replay, totals);
-            Optional<PendingDeadLetters> pending = pending(admin, name);
-            long deleted = pending.map(PendingDeadLetters::deleted).orElse(0L);
-            if (deleted > 0) {
-                say(
-                        "Warning: up to %s deleted before a replay."
-                                .formatted(
-                                        Plural.of(
-                                                deleted, "dead letter was", "dead letters were")));
-            }
-            String outcome =
-                    dryRun ? "nothing was changed: this was a dry run" : "nothing was changed";
-            boolean changes = !dryRun && totals.count() + (skip ? totals.failed : 0) > 0;
-            if (changes) {
-                if (!confirmation.ask(connect, admin)) {
-                    return 1;
-                }
-                Set<String> reported = totals.problems.keySet();
-                totals = run(replay, skip ? Replay.Action.SKIP : Replay.Action.SEND, ranges);
-                totals.problems.values().stream()
-                        .filter(problem -> !reported.contains(problem.reason()))
-                        .forEach(this::print);
-                outcome =
-                        (skip ? "skipped " : "replayed ")
-                                + letters(totals.count())
-                                + (totals.failed > 0
-                                        ? "; " + totals.failed + " could not be replayed"
-                                        : "");
-            } else if (!dryRun
-                    && totals.failed == 0
-                    && deleted == 0
-                    && pending.filter(each ->
-                                    each.count() > 0
-                                            && each.accuracy()
-                                                    == PendingDeadLetters.Accuracy.AT_MOST)
-                            .isPresent()) {
-                // This records the progress past other groups' dead letters, which the count
-                // includes.
-                totals = run(replay, skip ? Replay.Action.SKIP : Replay.Action.SEND, ranges);
-            }
-            output.tell(
-                    outcome,
-                    "group",
-                    name,
-                    "changed",
-                    changes,
-                    "count",
-                    totals.count(),
-                    "topics",
-                    totals.topics,
-                    "withoutHeaders",
-                    totals.withoutHeaders,
-                    "unverified",
-                    totals.unverified,
-                    "deleted",
-                    deleted,
-                    "failed",
-                    totals.failed,
-                    "problems",
-                    List.copyOf(totals.problems.values()));
-            return totals.failed > 0 && !skip ? 1 : 0;
+        String name = queue.group(admin());
+        Replay replay = new Replay(admin(), name, topic, filter);
+        List<Replay.Range> ranges = ranges(replay);
+        ReplayTotals totals = run(replay, Replay.Action.PREVIEW, ranges);
+        printPlan(replay, totals);
+        Optional<PendingDeadLetters> pending = pending(admin(), name);
+        long deleted = pending.map(PendingDeadLetters::deleted).orElse(0L);
+        if (deleted > 0) {
+            say(
+                    "Warning: up to %s deleted before a replay."
+                            .formatted(
+                                    Plural.of(
+                                            deleted, "dead letter was", "dead letters were")));
         }
+        String outcome =
+                dryRun ? "nothing was changed: this was a dry run" : "nothing was changed";
+        boolean changes = !dryRun && totals.count() + (skip ? totals.failed : 0) > 0;
+        if (changes) {
+            if (!confirm()) {
+                return 1;
+            }
+            Set<String> reported = totals.problems.keySet();
+            totals = run(replay, skip ? Replay.Action.SKIP : Replay.Action.SEND, ranges);
+            totals.problems.values().stream()
+                    .filter(problem -> !reported.contains(problem.reason()))
+                    .forEach(this::print);
+            outcome =
+                    (skip ? "skipped " : "replayed ")
+                            + letters(totals.count())
+                            + (totals.failed > 0
+                                    ? "; " + totals.failed + " could not be replayed"
+                                    : "");
+        } else if (!dryRun
+                && totals.failed == 0
+                && deleted == 0
+                && pending.filter(each ->
+                                each.count() > 0
+                                        && each.accuracy()
+                                                == PendingDeadLetters.Accuracy.AT_MOST)
+                        .isPresent()) {
+            // This records the progress past other groups' dead letters, which the count
+            // includes.
+            totals = run(replay, skip ? Replay.Action.SKIP : Replay.Action.SEND, ranges);
+        }
+        output.tell(
+                outcome,
+                "group",
+                name,
+                "changed",
+                changes,
+                "count",
+                totals.count(),
+                "topics",
+                totals.topics,
+                "withoutHeaders",
+                totals.withoutHeaders,
+                "unverified",
+                totals.unverified,
+                "deleted",
+                deleted,
+                "failed",
+                totals.failed,
+                "problems",
+                List.copyOf(totals.problems.values()));
+        return totals.failed > 0 && !skip ? 1 : 0;
     }
 
     /** Empty if the group cannot be described, for example because only its configs exist. */

@@ -1,11 +1,9 @@
 package io.mlog.cli.top;
 
 import io.mlog.admin.Inspector;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.AdminClient;
 import io.mlog.client.ClientList;
 import io.mlog.model.ByteSize;
 import io.mlog.model.Elapsed;
@@ -16,13 +14,9 @@ import io.mlog.services.text.JsonText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lists who is connected. */
 @Command(
@@ -38,12 +32,9 @@ import picocli.CommandLine.Spec;
             "  mlog clients --topic orders",
             "  mlog clients --user billing --output json"
         })
-public final class ClientsCommand implements Callable<Integer> {
+public final class ClientsCommand extends AdminCommand {
     private static final int MAX_TOPICS = 3;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
 
     @Option(
             names = "--topic",
@@ -58,19 +49,16 @@ public final class ClientsCommand implements Callable<Integer> {
     private Optional<String> user = Optional.empty();
 
     @Override
-    public Integer call() {
-        ClientList list;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            list =
-                    new Inspector(admin)
-                            .clients(
-                                    new ListClients.Request(
-                                            topic,
-                                            user.map(name ->
-                                                    Principals.isWellFormed(name)
-                                                            ? name
-                                                            : Principals.ofUser(name))));
-        }
+    protected int run() {
+        ClientList list =
+                new Inspector(admin())
+                        .clients(
+                                new ListClients.Request(
+                                        topic,
+                                        user.map(name ->
+                                                Principals.isWellFormed(name)
+                                                        ? name
+                                                        : Principals.ofUser(name))));
         PrintWriter out = spec.commandLine().getOut();
         if (output.isJson()) {
             list.clients().forEach(client -> out.println(JsonText.of(client)));

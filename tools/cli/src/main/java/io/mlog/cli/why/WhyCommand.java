@@ -3,10 +3,8 @@ package io.mlog.cli.why;
 import io.mlog.admin.Examination;
 import io.mlog.admin.Inspector;
 import io.mlog.admin.Survey;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -15,14 +13,10 @@ import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Explains the present state of a topic, a partition or a group in sentences. */
 @Command(
@@ -41,11 +35,7 @@ import picocli.CommandLine.Spec;
             "  mlog why partition orders-0",
             "  mlog why group billing"
         })
-public final class WhyCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
+public final class WhyCommand extends AdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "cluster|topic|partition|group",
@@ -68,7 +58,7 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    protected int run() {
         if (name.isEmpty() != (kind == Kind.CLUSTER)) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -77,20 +67,15 @@ public final class WhyCommand implements Callable<Integer> {
                                     .formatted(kind.name().toLowerCase(Locale.ROOT))
                             : "'cluster' takes no name: remove '%s'".formatted(name));
         }
-        List<String> sentences;
-        List<Diagnosis> diagnoses;
-        List<Finding> findings;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            diagnoses = diagnoses(new Inspector(admin));
-            findings = Diagnosis.findings(diagnoses);
-            sentences =
-                    switch (kind) {
-                        case CLUSTER -> clusterSentences(findings);
-                        case TOPIC -> new Inspector(admin).whyTopic(name);
-                        case PARTITION -> new Inspector(admin).whyPartition(partition());
-                        case GROUP -> new Inspector(admin).whyGroup(name);
-                    };
-        }
+        List<Diagnosis> diagnoses = diagnoses(new Inspector(admin()));
+        List<Finding> findings = Diagnosis.findings(diagnoses);
+        List<String> sentences =
+                switch (kind) {
+                    case CLUSTER -> clusterSentences(findings);
+                    case TOPIC -> new Inspector(admin()).whyTopic(name);
+                    case PARTITION -> new Inspector(admin()).whyPartition(partition());
+                    case GROUP -> new Inspector(admin()).whyGroup(name);
+                };
         List<String> lines = Runbook.installed().annotate(sentences, findings);
         output.tell(
                 String.join(System.lineSeparator(), lines.stream().map(Printable::of).toList()),
