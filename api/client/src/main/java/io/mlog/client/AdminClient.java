@@ -145,7 +145,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Creates a topic with the cluster's defaults; it accepts records when this returns. */
     public CreateTopic.Response createTopic(String topic) {
-        return change(
+        return call(
                 new CreateTopic.Request(topic, OptionalInt.empty(), OptionalInt.empty(), Map.of()));
     }
 
@@ -158,19 +158,19 @@ public final class AdminClient implements AutoCloseable {
      */
     public CreateTopic.Response createTopic(
             String topic, int partitions, int replicas, Map<String, String> configs) {
-        return change(
+        return call(
                 new CreateTopic.Request(
                         topic, OptionalInt.of(replicas), OptionalInt.of(partitions), configs));
     }
 
     /** Creates a topic according to the request. */
     public CreateTopic.Response createTopic(CreateTopic.Request request) {
-        return change(request);
+        return call(request);
     }
 
     /** Deletes a topic with all its records. */
     public void deleteTopic(String topic) {
-        change(new DeleteTopic.Request(topic));
+        call(new DeleteTopic.Request(topic));
     }
 
     /**
@@ -179,12 +179,12 @@ public final class AdminClient implements AutoCloseable {
      * @param configs the new values by name; an empty value restores the default
      */
     public AlterTopic.Response alterTopic(String topic, Map<String, Optional<String>> configs) {
-        return change(new AlterTopic.Request(topic, OptionalInt.empty(), configs));
+        return call(new AlterTopic.Request(topic, OptionalInt.empty(), configs));
     }
 
     /** Changes a topic according to the request. */
     public AlterTopic.Response alterTopic(AlterTopic.Request request) {
-        return change(request);
+        return call(request);
     }
 
     /**
@@ -193,7 +193,7 @@ public final class AdminClient implements AutoCloseable {
      * @param total the new number of partitions, which must be higher than the current one
      */
     public AlterTopic.Response addPartitions(String topic, int total) {
-        return change(new AlterTopic.Request(topic, OptionalInt.of(total), Map.of()));
+        return call(new AlterTopic.Request(topic, OptionalInt.of(total), Map.of()));
     }
 
     /**
@@ -202,23 +202,19 @@ public final class AdminClient implements AutoCloseable {
      * @return the new log start offset
      */
     public long deleteRecords(TopicPartition partition, long beforeOffset) {
-        return caller.await(
-                        caller.leader(
-                                partition,
-                                new DeleteRecords.Request(
-                                        partition.topic(), partition.partition(), beforeOffset),
-                                caller.requestDeadline()))
+        return call(new DeleteRecords.Request(
+                        partition.topic(), partition.partition(), beforeOffset))
                 .logStartOffset();
     }
 
     /** Lists every topic with its main properties. */
     public List<ListTopics.Topic> listTopics() {
-        return read(new ListTopics.Request()).topics();
+        return call(new ListTopics.Request()).topics();
     }
 
     /** Describes a topic's partitions and configs. */
     public DescribeTopic.Response describeTopic(String topic) {
-        return read(new DescribeTopic.Request(topic, false));
+        return call(new DescribeTopic.Request(topic, false));
     }
 
     /**
@@ -234,7 +230,7 @@ public final class AdminClient implements AutoCloseable {
      * returns.
      */
     public ReassignPartitions.Response reassign(ReassignPartitions.Request request) {
-        return change(request);
+        return call(request);
     }
 
     /**
@@ -242,14 +238,14 @@ public final class AdminClient implements AutoCloseable {
      * empty.
      */
     public List<ListReassignments.Move> reassignments(Optional<String> topic) {
-        return read(new ListReassignments.Request(topic)).moves();
+        return call(new ListReassignments.Request(topic)).moves();
     }
 
     /** Elects leaders according to the request. */
     public ElectLeaders.Response electLeaders(ElectLeaders.Request request) {
         return request.unclean() && request.topic().isPresent()
                 ? new UncleanElection(caller, request.topic().get()).elect(request.partition())
-                : change(request);
+                : call(request);
     }
 
     /**
@@ -259,7 +255,7 @@ public final class AdminClient implements AutoCloseable {
      * @param fewerReplicas whether the replication factor of partitions may be reduced
      */
     public LeaveCluster.Response leave(String node, boolean fewerReplicas) {
-        return read(new LeaveCluster.Request(node, fewerReplicas));
+        return call(new LeaveCluster.Request(node, fewerReplicas));
     }
 
     /**
@@ -268,12 +264,12 @@ public final class AdminClient implements AutoCloseable {
      * @return false if the broker was not being decommissioned
      */
     public boolean cancelLeave(String node) {
-        return read(new CancelLeave.Request(node)).cancelled();
+        return call(new CancelLeave.Request(node)).cancelled();
     }
 
     /** Returns the balancer's plan, its progress and what blocks it. */
     public DescribeBalance.Response describeBalance() {
-        return read(new DescribeBalance.Request());
+        return call(new DescribeBalance.Request());
     }
 
     /**
@@ -284,12 +280,12 @@ public final class AdminClient implements AutoCloseable {
      * @return what the adoption gives up, as sentences
      */
     public List<String> adoptStore(boolean dryRun) {
-        return read(new AdoptStore.Request(dryRun)).losses();
+        return call(new AdoptStore.Request(dryRun)).losses();
     }
 
     /** Makes the controller carry out the balancer's plan now, and returns when it has begun. */
     public StartBalance.Response startBalance() {
-        return read(new StartBalance.Request());
+        return call(new StartBalance.Request());
     }
 
     /**
@@ -297,7 +293,7 @@ public final class AdminClient implements AutoCloseable {
      * another cluster, which then loses their records.
      */
     public void releaseClaim(String cluster) {
-        read(new ReleaseClaim.Request(cluster));
+        call(new ReleaseClaim.Request(cluster));
     }
 
     /**
@@ -305,7 +301,7 @@ public final class AdminClient implements AutoCloseable {
      * Call it periodically until the restore is done.
      */
     public RestoreCluster.Response restore(RestoreCluster.Request request) {
-        return read(request);
+        return call(request);
     }
 
     /**
@@ -320,12 +316,12 @@ public final class AdminClient implements AutoCloseable {
 
     /** As {@link #backUp(long)}, with all fields of the request. */
     public BackUpCluster.Response backUp(BackUpCluster.Request request) {
-        return read(request);
+        return call(request);
     }
 
     /** Returns the age of the backup. */
     public DescribeBackup.Response describeBackup() {
-        return read(new DescribeBackup.Request());
+        return call(new DescribeBackup.Request());
     }
 
     /** Lists the consumer groups of the brokers that respond, sorted by name. */
@@ -348,9 +344,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Deletes a group that has no members, with its committed offsets. */
     public void deleteGroup(String group) {
-        caller.await(
-                caller.coordinator(
-                        group, new DeleteGroup.Request(group), caller.requestDeadline()));
+        call(new DeleteGroup.Request(group));
     }
 
     /**
@@ -360,12 +354,7 @@ public final class AdminClient implements AutoCloseable {
      *     or if a share group has members
      */
     public List<PartitionOffset> deleteOffsets(String group, String topic) {
-        return caller.await(
-                        caller.coordinator(
-                                group,
-                                new DeleteOffsets.Request(group, topic),
-                                caller.requestDeadline()))
-                .before();
+        return call(new DeleteOffsets.Request(group, topic)).before();
     }
 
     /**
@@ -381,7 +370,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws io.mlog.model.MlogException TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown
      */
     public TransactionStatus describeTransaction(String transactionalId) {
-        return read(new DescribeTransaction.Request(transactionalId)).transaction();
+        return call(new DescribeTransaction.Request(transactionalId)).transaction();
     }
 
     /**
@@ -390,7 +379,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws io.mlog.model.MlogException INVALID_TXN_STATE if no transaction is ongoing
      */
     public void abortTransaction(String transactionalId) {
-        change(new AbortTransaction.Request(transactionalId));
+        call(new AbortTransaction.Request(transactionalId));
     }
 
     /**
@@ -406,7 +395,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns the settings of the first broker that responds. */
     public DescribeConfigs.Response describeSettings() {
-        return read(new DescribeConfigs.Request(Optional.empty()));
+        return call(new DescribeConfigs.Request(Optional.empty()));
     }
 
     /**
@@ -421,23 +410,23 @@ public final class AdminClient implements AutoCloseable {
 
     /** The configs of a group, which need not exist yet. */
     public DescribeConfigs.Response describeGroupConfigs(String group) {
-        return read(new DescribeConfigs.Request(Optional.of(group)));
+        return call(new DescribeConfigs.Request(Optional.of(group)));
     }
 
     /** Changes the settings of running brokers, or the configs of a group. */
     public AlterConfigs.Response alterConfigs(AlterConfigs.Request request) {
-        return change(request);
+        return call(request);
     }
 
     /** Lists one page of topics, groups or cluster settings, with the configs that they set. */
     public ListResources.Response listResources(ListResources.Request request) {
-        return read(request);
+        return call(request);
     }
 
     /** Makes or validates many changes, and returns those that failed. */
     public List<AlterResources.Failure> alterResources(AlterResources.Request request) {
         // A read would be repeated after a second, which a validation can exceed.
-        return change(request).failures();
+        return call(request).failures();
     }
 
     /**
@@ -453,7 +442,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** The users that have a password. */
     public List<ListUsers.User> listUsers() {
-        return read(new ListUsers.Request()).users();
+        return call(new ListUsers.Request()).users();
     }
 
     /**
@@ -466,7 +455,7 @@ public final class AdminClient implements AutoCloseable {
                 Stream.of(ScramMechanism.values())
                         .map(mechanism -> AlterUser.Salted.of(mechanism, password))
                         .toList();
-        return change(new AlterUser.Request(user, credentials)).existed();
+        return call(new AlterUser.Request(user, credentials)).existed();
     }
 
     /**
@@ -475,12 +464,12 @@ public final class AdminClient implements AutoCloseable {
      * @throws io.mlog.model.MlogException RESOURCE_NOT_FOUND if the user does not exist
      */
     public void deleteUser(String user) {
-        change(new AlterUser.Request(user, List.of()));
+        call(new AlterUser.Request(user, List.of()));
     }
 
     /** All ACLs. */
     public ListAcls.Response listAcls() {
-        return read(new ListAcls.Request());
+        return call(new ListAcls.Request());
     }
 
     /**
@@ -488,12 +477,12 @@ public final class AdminClient implements AutoCloseable {
      * error.
      */
     public AlterAcls.Response alterAcls(List<Acl> add, List<Acl> remove) {
-        return change(new AlterAcls.Request(add, remove));
+        return call(new AlterAcls.Request(add, remove));
     }
 
     /** Returns whether a principal may perform an operation, and which rule decides it. */
     public CheckAccess.Response checkAccess(CheckAccess.Request request) {
-        return read(request);
+        return call(request);
     }
 
     /**
@@ -501,22 +490,22 @@ public final class AdminClient implements AutoCloseable {
      * itself.
      */
     public ExplainAccess.Response explainAccess(ExplainAccess.Request request) {
-        return read(request);
+        return call(request);
     }
 
     /** This client's principal, with its groups and roles. */
     public DescribeCaller.Response describeCaller() {
-        return read(new DescribeCaller.Request());
+        return call(new DescribeCaller.Request());
     }
 
     /** The provider at which a program can get a token for this cluster. Needs no credentials. */
     public DescribeSignIn.Response describeSignIn() {
-        return read(new DescribeSignIn.Request());
+        return call(new DescribeSignIn.Request());
     }
 
     /** The members of all roles. */
     public List<RoleMember> listRoles() {
-        return read(new ListRoles.Request()).members();
+        return call(new ListRoles.Request()).members();
     }
 
     /**
@@ -529,17 +518,17 @@ public final class AdminClient implements AutoCloseable {
 
     /** The same, in one step with changes of ACLs. */
     public AlterRoles.Response alterRoles(AlterRoles.Request request) {
-        return change(request);
+        return call(request);
     }
 
     /** All quotas. */
     public List<ListQuotas.Quota> listQuotas() {
-        return read(new ListQuotas.Request()).quotas();
+        return call(new ListQuotas.Request()).quotas();
     }
 
     /** Removes and sets the quotas of a user or client ID atomically. */
     public void alterQuota(QuotaEntity entity, Map<QuotaKey, Double> set, List<QuotaKey> remove) {
-        change(new AlterQuota.Request(entity, set, remove));
+        call(new AlterQuota.Request(entity, set, remove));
     }
 
     /**
@@ -584,20 +573,14 @@ public final class AdminClient implements AutoCloseable {
     public List<PartitionOffset> setOffsets(String group, List<PartitionOffset> offsets) {
         List<PartitionOffset> before = new ArrayList<>();
         for (List<PartitionOffset> some : Chunks.of(offsets, SetOffsets.MAX_OFFSETS)) {
-            before.addAll(
-                    caller.await(
-                                    caller.coordinator(
-                                            group,
-                                            new SetOffsets.Request(group, some, false),
-                                            caller.requestDeadline()))
-                            .before());
+            before.addAll(call(new SetOffsets.Request(group, some, false)).before());
         }
         return before;
     }
 
     /** Describes the brokers of the cluster. */
     public DescribeCluster.Response describeCluster() {
-        return read(new DescribeCluster.Request());
+        return call(new DescribeCluster.Request());
     }
 
     /** Describes the brokers of the cluster, including each broker's replication lag. */
@@ -607,17 +590,17 @@ public final class AdminClient implements AutoCloseable {
 
     /** Finds the controller, which is the leader of the metadata quorum. */
     public FindRaftLeader.Response findRaftLeader() {
-        return read(new FindRaftLeader.Request());
+        return call(new FindRaftLeader.Request());
     }
 
     /** Describes the metadata quorum and the replication progress of each member. */
     public DescribeQuorum.Response describeQuorum() {
-        return read(new DescribeQuorum.Request(false));
+        return call(new DescribeQuorum.Request(false));
     }
 
     /** Returns the address of a partition's leader. */
     public HostPort findLeader(TopicPartition partition) {
-        return read(new FindTopicLeader.Request(partition.topic(), partition.partition()))
+        return call(new FindTopicLeader.Request(partition.topic(), partition.partition()))
                 .leaderAddr();
     }
 
@@ -635,12 +618,9 @@ public final class AdminClient implements AutoCloseable {
      */
     public ListOffsets.Response listOffset(
             TopicPartition partition, ListOffsets.At at, boolean uncommitted) {
-        return caller.await(
-                caller.leader(
-                        partition,
-                        new ListOffsets.Request(
-                                partition.topic(), partition.partition(), at, false, uncommitted),
-                        caller.requestDeadline()));
+        return call(
+                new ListOffsets.Request(
+                        partition.topic(), partition.partition(), at, false, uncommitted));
     }
 
     /**
@@ -658,7 +638,7 @@ public final class AdminClient implements AutoCloseable {
                         Optional.empty(),
                         0,
                         false);
-        return caller.await(caller.leader(partition, request, caller.requestDeadline())).entry();
+        return call(request).entry();
     }
 
     /**
@@ -666,7 +646,7 @@ public final class AdminClient implements AutoCloseable {
      * many records.
      */
     public Produce.Response produce(TopicPartition partition, NewRecord record) {
-        return change(
+        return call(
                 new Produce.Request(
                         partition.topic(),
                         record,
@@ -680,8 +660,7 @@ public final class AdminClient implements AutoCloseable {
     public OptionalLong committedOffset(String consumerId, TopicPartition partition) {
         FetchOffset.Request request =
                 new FetchOffset.Request(partition.topic(), partition.partition(), consumerId);
-        return caller.await(caller.coordinator(consumerId, request, caller.requestDeadline()))
-                .offset();
+        return call(request).offset();
     }
 
     /**
@@ -692,20 +671,12 @@ public final class AdminClient implements AutoCloseable {
     public void commitOffset(String group, TopicPartition partition, long offset) {
         CommitOffset.Request request =
                 new CommitOffset.Request(partition.topic(), partition.partition(), group, offset);
-        caller.await(caller.coordinator(group, request, caller.requestDeadline()));
+        call(request);
     }
 
     /** Closes this client's connections and stops its thread. Idempotent. */
     @Override
     public void close() {
         caller.close();
-    }
-
-    private <R extends RpcResponse> R read(RpcRequest<R> request) {
-        return caller.await(caller.any(request, RetryPolicy.ALWAYS, caller.requestDeadline()));
-    }
-
-    private <R extends RpcResponse> R change(RpcRequest<R> request) {
-        return caller.await(caller.any(request, RetryPolicy.IF_NOT_SENT, caller.requestDeadline()));
     }
 }

@@ -192,14 +192,6 @@ public final class ClusterCaller implements AutoCloseable {
                         this, request, new Route.Replica(partition), RetryPolicy.ALWAYS, deadline));
     }
 
-    /** Sends the request to the coordinator of a group. */
-    public <R extends RpcResponse> CompletableFuture<R> coordinator(
-            String group, RpcRequest<R> request, Deadline deadline) {
-        return start(
-                new RetryingCall<>(
-                        this, request, new Route.Coordinator(group), RetryPolicy.ALWAYS, deadline));
-    }
-
     /** Sends the request to the destination that it declares, within the request timeout. */
     public <R extends RpcResponse> CompletableFuture<R> call(RpcRequest<R> request) {
         return call(request, requestDeadline());

@@ -62,7 +62,7 @@ public final class ClusterQueries {
     private CompletableFuture<DescribeTopic.Response> topic(
             String topic, UnaryOperator<DescribeTopic.Partition> elsewhere) {
         DescribeTopic.Request request = new DescribeTopic.Request(topic, false);
-        return caller.any(request, RetryPolicy.ALWAYS, caller.requestDeadline())
+        return caller.call(request)
                 .thenCompose(first ->
                         ask(
                                         first.partitions().stream()
@@ -107,7 +107,7 @@ public final class ClusterQueries {
      */
     public CompletableFuture<DescribeCluster.Response> cluster() {
         DescribeCluster.Request request = new DescribeCluster.Request();
-        return caller.any(request, RetryPolicy.ALWAYS, caller.requestDeadline())
+        return caller.call(request)
                 .thenCompose(first ->
                         ask(
                                         first.nodes().stream()
@@ -157,7 +157,7 @@ public final class ClusterQueries {
      * A group; for each partition that it reads also the partition's end, if its leader answers.
      */
     CompletableFuture<GroupOverview> group(String group) {
-        return caller.coordinator(group, new DescribeGroup.Request(group), caller.requestDeadline())
+        return caller.call(new DescribeGroup.Request(group))
                 .thenCompose(found -> {
                     Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
                     return CompletableFuture.allOf(
@@ -183,7 +183,7 @@ public final class ClusterQueries {
                         new ListOffsets.At.Latest(),
                         false,
                         true);
-        return caller.leader(partition, request, Deadline.in(NODE_MS, caller.clock()))
+        return caller.call(request, Deadline.in(NODE_MS, caller.clock()))
                 .handle((found, failure) -> {
                     if (found != null) {
                         found.offset().ifPresent(end -> ends.put(partition, end));

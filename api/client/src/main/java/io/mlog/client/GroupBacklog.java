@@ -70,7 +70,7 @@ final class GroupBacklog {
                         0,
                         false,
                         readsUncommitted);
-        return caller.leader(partition, next, Deadline.in(ClusterQueries.NODE_MS, caller.clock()))
+        return caller.call(next, Deadline.in(ClusterQueries.NODE_MS, caller.clock()))
                 .thenAccept(found -> {
                     if (found.entry().isEmpty()) {
                         (log.isHeldBack() && !readsUncommitted ? heldBack : drained).add(partition);

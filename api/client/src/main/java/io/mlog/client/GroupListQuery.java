@@ -38,8 +38,7 @@ final class GroupListQuery {
 
     /** The groups, sorted by name. */
     CompletableFuture<List<ListGroups.Group>> run() {
-        return caller.any(
-                        new DescribeCluster.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
+        return caller.call(new DescribeCluster.Request())
                 .thenCompose(cluster ->
                         leaderlessPartitions(cluster)
                                 .thenApply(GroupListQuery::withoutLeader)
@@ -86,10 +85,7 @@ final class GroupListQuery {
     private CompletableFuture<List<Integer>> leaderlessPartitions(
             DescribeCluster.Response cluster) {
         List<String> asked = liveNodes(cluster).map(DescribeCluster.Node::id).toList();
-        return caller.any(
-                        new DescribeTopic.Request(InternalTopics.CONSUMER_OFFSETS, false),
-                        RetryPolicy.ALWAYS,
-                        caller.requestDeadline())
+        return caller.call(new DescribeTopic.Request(InternalTopics.CONSUMER_OFFSETS, false))
                 .thenApply(topic ->
                         topic.partitions().stream()
                                 .filter(partition ->

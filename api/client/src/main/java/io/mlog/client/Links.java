@@ -177,8 +177,7 @@ public final class Links {
         return call(request);
     }
 
-    /** Every request about links can be repeated. */
     private <R extends RpcResponse> R call(RpcRequest<R> request) {
-        return caller.await(caller.slow(request));
+        return caller.await(caller.call(request));
     }
 }

@@ -40,13 +40,7 @@ public final class LiveNodes {
     public LiveNodes(ClusterCaller caller, long limitMs) {
         this.limitMs = limitMs;
         this.caller = caller;
-        this.nodes =
-                caller.await(
-                                caller.any(
-                                        new DescribeCluster.Request(),
-                                        RetryPolicy.ALWAYS,
-                                        caller.requestDeadline()))
-                        .nodes();
+        this.nodes = caller.await(caller.call(new DescribeCluster.Request())).nodes();
     }
 
     /** All nodes of the cluster, those that have failed too. */
@@ -109,10 +103,8 @@ public final class LiveNodes {
         try {
             ExplainAccess.Response decision =
                     caller.await(
-                            caller.any(
-                                    request,
-                                    RetryPolicy.ALWAYS,
-                                    Deadline.in(ClusterQueries.NODE_MS, caller.clock())));
+                            caller.call(
+                                    request, Deadline.in(ClusterQueries.NODE_MS, caller.clock())));
             return decision.allowed() || decision.trial();
         } catch (MlogException _) {
             return false;

@@ -114,8 +114,7 @@ final class Membership {
     }
 
     private CompletableFuture<Boolean> tellLeaving() {
-        return caller.coordinator(
-                        group,
+        return caller.call(
                         request(GroupHeartbeat.LEAVE, Optional.empty(), Optional.empty()),
                         Deadline.in(LEAVE_PATIENCE.toMillis(), caller.clock()))
                 .handle((done, failure) -> failure == null);
@@ -139,13 +138,11 @@ final class Membership {
         ownedTold = true;
         boolean sendTopics = joining || !topicsSent;
         topicsSent = true;
-        caller.coordinator(
-                        group,
+        caller.call(
                         request(
                                 epoch,
                                 sendTopics ? Optional.of(topics) : Optional.empty(),
-                                tell ? Optional.of(owned) : Optional.empty()),
-                        caller.requestDeadline())
+                                tell ? Optional.of(owned) : Optional.empty()))
                 .whenComplete(SafeCallbacks.callback(this::answered, this::broken));
     }
 

@@ -59,8 +59,7 @@ final class OffsetCommits {
 
     private CompletableFuture<CommitOffset.Response> one(
             TopicPartition partition, long offset, Deadline deadline) {
-        return caller.coordinator(
-                        id,
+        return caller.call(
                         new CommitOffset.Request(
                                 partition.topic(),
                                 partition.partition(),

@@ -25,12 +25,7 @@ final class ProducerIds {
                                 && newest.get().isDone()
                                 && newest.get().join().equals(renounced.get()));
         if (!usable) {
-            newest =
-                    Optional.of(
-                            caller.any(
-                                    new InitProducer.Request(),
-                                    RetryPolicy.ALWAYS,
-                                    caller.requestDeadline()));
+            newest = Optional.of(caller.call(new InitProducer.Request()));
         }
         return newest.orElseThrow();
     }

@@ -168,6 +168,6 @@ public final class Schemas {
     }
 
     private <R extends RpcResponse> R ask(RpcRequest<R> request) {
-        return caller.await(caller.any(request, RetryPolicy.ALWAYS, caller.requestDeadline()));
+        return caller.await(caller.call(request));
     }
 }

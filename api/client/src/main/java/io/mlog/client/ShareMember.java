@@ -124,10 +124,7 @@ public final class ShareMember {
         if (!subscription.isPattern() || configsDenied) {
             return CompletableFuture.completedFuture(found);
         }
-        return caller.any(
-                        new DescribeConfigs.Request(Optional.of(group)),
-                        RetryPolicy.ALWAYS,
-                        caller.requestDeadline())
+        return caller.call(new DescribeConfigs.Request(Optional.of(group)))
                 .thenApply(response -> {
                     List<String> rest = new ArrayList<>(found);
                     response.configs().stream()
@@ -158,7 +155,7 @@ public final class ShareMember {
                         memberId,
                         sentEpoch,
                         joining || !found.equals(topics) ? Optional.of(found) : Optional.empty());
-        return caller.coordinator(group, request, caller.requestDeadline())
+        return caller.call(request)
                 .thenApply(response -> {
                     epoch = response.memberEpoch();
                     topics = found;
@@ -187,7 +184,7 @@ public final class ShareMember {
                 new ShareGroupHeartbeat.Request(
                         group, memberId, GroupHeartbeat.LEAVE, Optional.empty());
         caller.await(
-                caller.coordinator(group, request, Deadline.in(LEAVE_TIMEOUT_MS, caller.clock()))
+                caller.call(request, Deadline.in(LEAVE_TIMEOUT_MS, caller.clock()))
                         .handle((response, failure) -> failure == null));
     }
 

@@ -108,11 +108,7 @@ public final class ShareStart {
         ClusterCaller caller = client.caller();
         try {
             for (List<PartitionOffset> some : Chunks.of(starts, SetOffsets.MAX_OFFSETS)) {
-                caller.await(
-                        caller.coordinator(
-                                group,
-                                new SetOffsets.Request(group, some, false, true),
-                                caller.requestDeadline()));
+                caller.await(caller.call(new SetOffsets.Request(group, some, false, true)));
             }
         } catch (MlogException e) {
             if (e.code() != ErrorCode.NON_EMPTY_GROUP) {
@@ -181,12 +177,7 @@ public final class ShareStart {
     public static List<DescribeShareOffsets.StartOffset> offsets(AdminClient client, String group) {
         ClusterCaller caller = client.caller();
         try {
-            return caller.await(
-                            caller.coordinator(
-                                    group,
-                                    new DescribeShareOffsets.Request(group),
-                                    caller.requestDeadline()))
-                    .partitions();
+            return caller.await(caller.call(new DescribeShareOffsets.Request(group))).partitions();
         } catch (MlogException e) {
             if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
                 throw e;

@@ -45,10 +45,7 @@ final class StartOffsets {
 
     private CompletableFuture<Long> committed(TopicPartition partition) {
         String id = config.id().orElseThrow();
-        return caller.coordinator(
-                        id,
-                        new FetchOffset.Request(partition.topic(), partition.partition(), id),
-                        caller.requestDeadline())
+        return caller.call(new FetchOffset.Request(partition.topic(), partition.partition(), id))
                 .thenCompose(found ->
                         found.offset().isPresent() ? done(found.offset()) : beginning(partition));
     }

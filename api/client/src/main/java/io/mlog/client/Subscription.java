@@ -79,7 +79,7 @@ public final class Subscription {
                         return counts;
                     });
         }
-        return caller.any(new ListTopics.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
+        return caller.call(new ListTopics.Request())
                 .thenApply(listed -> {
                     listed.topics().stream()
                             .filter(each -> matches(each.name()))

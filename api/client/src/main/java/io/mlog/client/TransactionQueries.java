@@ -150,11 +150,9 @@ public final class TransactionQueries {
                                     + each.explain(System.currentTimeMillis()));
                 }
                 caller.await(
-                        caller.leader(
-                                partition,
+                        caller.call(
                                 new AbortInPartition.Request(
-                                        partition.topic(), partition.partition(), firstOffset),
-                                caller.requestDeadline()));
+                                        partition.topic(), partition.partition(), firstOffset)));
                 return;
             }
         }

@@ -34,12 +34,7 @@ final class UncleanElection {
         }
         if (wanted.isEmpty() || elected.isEmpty()) {
             List<ElectLeaders.Elected> byAnyNode =
-                    caller.await(
-                                    caller.any(
-                                            request(wanted),
-                                            RetryPolicy.IF_NOT_SENT,
-                                            caller.requestDeadline()))
-                            .partitions();
+                    caller.await(caller.call(request(wanted))).partitions();
             byAnyNode.forEach(each -> elected.putIfAbsent(each.partition(), each));
         }
         return new ElectLeaders.Response(new ArrayList<>(elected.values()));

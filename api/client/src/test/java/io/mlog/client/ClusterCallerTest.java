@@ -70,8 +70,7 @@ class ClusterCallerTest {
         try (ClusterCaller caller = caller(config -> config)) {
             for (int i = 0; i < 50; i++) {
                 int number = i;
-                caller.any(new InitProducer.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
-                        .thenAccept(id -> finished.add(number));
+                caller.call(new InitProducer.Request()).thenAccept(id -> finished.add(number));
             }
             eventually(() -> holder.size() == 50);
             holder.releaseInReverse();
@@ -142,8 +141,7 @@ class ClusterCallerTest {
     }
 
     private static DeleteGroup.Response deleteGroup(ClusterCaller caller) {
-        return caller.await(
-                caller.coordinator("g", new DeleteGroup.Request("g"), caller.requestDeadline()));
+        return caller.await(caller.call(new DeleteGroup.Request("g")));
     }
 
     @Test
@@ -275,8 +273,7 @@ class ClusterCallerTest {
                         caller(config ->
                                 config.addresses(List.of(broker.address(), other.address()))
                                         .patience(Duration.ofMillis(1)))) {
-            CompletableFuture<CreateTopic.Response> created =
-                    caller.any(CREATE, RetryPolicy.IF_NOT_SENT, caller.requestDeadline());
+            CompletableFuture<CreateTopic.Response> created = caller.call(CREATE);
             eventually(() -> holder.size() == 1);
             long until = System.nanoTime() + 50_000_000;
             eventually(() -> System.nanoTime() > until);
@@ -384,11 +381,7 @@ class ClusterCallerTest {
     }
 
     private static void commit(ClusterCaller caller, long offset) {
-        caller.await(
-                caller.coordinator(
-                        "g",
-                        new CommitOffset.Request("t", 0, "g", offset),
-                        caller.requestDeadline()));
+        caller.await(caller.call(new CommitOffset.Request("t", 0, "g", offset)));
     }
 
     private static Verdict notCoordinator(HostPort coordinator) {
@@ -539,7 +532,7 @@ class ClusterCallerTest {
     }
 
     private static CompletableFuture<ListTopics.Response> startList(ClusterCaller caller) {
-        return caller.any(LIST, RetryPolicy.ALWAYS, caller.requestDeadline());
+        return caller.call(LIST);
     }
 
     private static ListTopics.Response list(ClusterCaller caller) {
@@ -547,7 +540,7 @@ class ClusterCallerTest {
     }
 
     private static CreateTopic.Response create(ClusterCaller caller) {
-        return caller.await(caller.any(CREATE, RetryPolicy.IF_NOT_SENT, caller.requestDeadline()));
+        return caller.await(caller.call(CREATE));
     }
 
     private static Verdict notLeader(HostPort leader) {

@@ -134,8 +134,7 @@ final class DeadLetterCounts {
                 TopicPartition partition = log.at().topicPartition();
                 var stored =
                         caller.await(
-                                caller.coordinator(
-                                        ReplayGroups.of(group),
+                                caller.call(
                                         new FetchOffset.Request(
                                                 topic,
                                                 partition.partition(),

@@ -56,12 +56,7 @@ final class GroupLags {
     }
 
     GroupLag one(String group) {
-        return one(
-                caller.await(
-                        caller.coordinator(
-                                group,
-                                new DescribeGroup.Request(group),
-                                caller.requestDeadline())));
+        return one(caller.await(caller.call(new DescribeGroup.Request(group))));
     }
 
     GroupLag one(DescribeGroup.Response group) {

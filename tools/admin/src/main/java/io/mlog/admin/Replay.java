@@ -214,10 +214,7 @@ public final class Replay {
             if (!listed.state().equals("Empty")
                     && !readers.contains(name)
                     && caller.await(
-                            caller.coordinator(
-                                            name,
-                                            new DescribeGroup.Request(name),
-                                            caller.requestDeadline())
+                            caller.call(new DescribeGroup.Request(name))
                                     .handle((described, failure) ->
                                             failure == null && isAssigned(described, topic)))) {
                 readers.add(name);

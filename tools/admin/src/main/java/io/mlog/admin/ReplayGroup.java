@@ -129,8 +129,7 @@ final class ReplayGroup implements AutoCloseable {
     /** A failure only delays the next replay. */
     private void leave(String id) {
         caller.await(
-                caller.coordinator(
-                                name,
+                caller.call(
                                 heartbeat(id, GroupHeartbeat.LEAVE),
                                 Deadline.in(LEAVE_TIMEOUT_MS, caller.clock()))
                         .handle((response, failure) -> failure == null));
@@ -147,6 +146,6 @@ final class ReplayGroup implements AutoCloseable {
     }
 
     private <R extends RpcResponse> R call(RpcRequest<R> request) {
-        return caller.await(caller.coordinator(name, request, caller.requestDeadline()));
+        return caller.await(caller.call(request));
     }
 }

@@ -3,7 +3,6 @@ package io.mlog.admin;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ClusterCaller;
 import io.mlog.client.Deadline;
-import io.mlog.client.RetryPolicy;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.KeyHash;
@@ -173,12 +172,7 @@ final class ReplaySender {
     /** Returns the reason if the topic rejects the batch. */
     private Optional<String> produce(List<Job> batch, Optional<String> compression) {
         if (producer == null) {
-            producer =
-                    caller.await(
-                            caller.any(
-                                    new InitProducer.Request(),
-                                    RetryPolicy.ALWAYS,
-                                    caller.requestDeadline()));
+            producer = caller.await(caller.call(new InitProducer.Request()));
         }
         TopicPartition target = batch.get(0).target();
         ProducerStamp stamp =

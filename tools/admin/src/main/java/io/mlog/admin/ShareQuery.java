@@ -8,7 +8,6 @@ import io.mlog.client.ClusterCaller;
 import io.mlog.client.ClusterQueries;
 import io.mlog.client.Deadline;
 import io.mlog.client.LiveNodes;
-import io.mlog.client.RetryPolicy;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -69,7 +68,7 @@ final class ShareQuery {
 
     private CompletableFuture<ShareLag> describe(DescribeGroup.Response group) {
         String name = group.group();
-        return caller.coordinator(name, new DescribeShareOffsets.Request(name), deadline())
+        return caller.call(new DescribeShareOffsets.Request(name), deadline())
                 .thenCompose(starts -> partitions(name, starts.partitions()))
                 .handle((partitions, failure) ->
                         failure == null
@@ -242,7 +241,7 @@ final class ShareQuery {
 
     /** The configs of a group, or the settings of a broker; empty if they cannot be read. */
     private CompletableFuture<Map<String, String>> configs(Optional<String> group) {
-        return caller.any(new DescribeConfigs.Request(group), RetryPolicy.ALWAYS, deadline())
+        return caller.call(new DescribeConfigs.Request(group), deadline())
                 .handle((response, failure) -> {
                     Map<String, String> values = new HashMap<>();
                     if (failure == null) {

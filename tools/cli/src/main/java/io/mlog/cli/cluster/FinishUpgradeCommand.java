@@ -25,7 +25,6 @@ import picocli.CommandLine.Command;
 public final class FinishUpgradeCommand extends ConfirmedCommand {
     private static final String SETTING = "max-metadata-version";
 
-
     @Override
     protected int run() {
         List<DescribeCluster.Node> nodes = admin().describeCluster().nodes();

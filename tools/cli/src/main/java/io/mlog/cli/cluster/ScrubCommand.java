@@ -26,7 +26,6 @@ final class ScrubCommand extends AdminCommand {
     private static final long POLL_MS = 250;
     private static final int POLLS_PER_PROGRESS_LINE = 20;
 
-
     private boolean intact = true;
 
     @Override
@@ -45,7 +44,9 @@ final class ScrubCommand extends AdminCommand {
     private boolean poll(DescribeCluster.Node node, int number) {
         ScrubReplicas.Response scrub;
         try {
-            scrub = new Inspector(admin()).query(node.addr(), new ScrubReplicas.Request(number == 0));
+            scrub =
+                    new Inspector(admin())
+                            .query(node.addr(), new ScrubReplicas.Request(number == 0));
         } catch (MlogException failure) {
             notChecked(node, failure.reason());
             return true;

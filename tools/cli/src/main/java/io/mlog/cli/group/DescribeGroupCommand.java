@@ -27,7 +27,6 @@ import picocli.CommandLine.Mixin;
 final class DescribeGroupCommand extends AdminCommand {
     @Mixin private GroupOption group = new GroupOption();
 
-
     @Override
     protected int run() {
         String name = group.name();

@@ -32,7 +32,8 @@ final class ListGroupsCommand extends AdminCommand {
         Map<String, GroupLag> lags = new HashMap<>();
         groups = admin().listGroups();
         lags(admin()).forEach(lag -> lags.put(lag.group().group(), lag));
-        Map<String, PendingDeadLetters> deadLetters = new Inspector(admin()).deadLetters(List.copyOf(lags.values()));
+        Map<String, PendingDeadLetters> deadLetters =
+                new Inspector(admin()).deadLetters(List.copyOf(lags.values()));
         PrintWriter out = spec.commandLine().getOut();
         switch (output.format()) {
             case PLAIN -> out.print(GroupText.list(groups, lags, deadLetters));

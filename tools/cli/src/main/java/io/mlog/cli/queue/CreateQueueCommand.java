@@ -142,10 +142,7 @@ final class CreateQueueCommand extends AdminCommand {
                         .map(ListTopics.Topic::name)
                         .collect(Collectors.toSet());
         String topic =
-                TopicName.check(
-                        existing.contains(name)
-                                ? name
-                                : topicOfGroup(name).orElse(name));
+                TopicName.check(existing.contains(name) ? name : topicOfGroup(name).orElse(name));
         String group = groupOption.orElse(name);
         checkType(admin(), group);
         Map<String, String> present = new HashMap<>();
@@ -179,9 +176,7 @@ final class CreateQueueCommand extends AdminCommand {
         create(letters, Optional.of(1), deadLetterConfigs());
         configure(admin(), group, present, configs);
         if (!create(topic, partitions, plainConfigs)
-                && (partitions.isPresent()
-                        || replicas.isPresent()
-                        || !topicConfigs.isEmpty())) {
+                && (partitions.isPresent() || replicas.isPresent() || !topicConfigs.isEmpty())) {
             warn(
                     "the existing topic %s keeps its partitions, replicas and configs"
                             .formatted(topic));
@@ -198,8 +193,7 @@ final class CreateQueueCommand extends AdminCommand {
                     "the group keeps its own %s, so it can skip records that are sent before its first worker starts"
                             .formatted(RESET));
         }
-        report.add(
-                "share group %s is ready, with these configs:".formatted(Printable.of(group)));
+        report.add("share group %s is ready, with these configs:".formatted(Printable.of(group)));
         Unit.exact(configs).forEach((config, value) -> report.add("  " + config + "=" + value));
         output.tell(
                 String.join("\n", report),
@@ -339,7 +333,8 @@ final class CreateQueueCommand extends AdminCommand {
     private boolean create(String name, Optional<Integer> count, Map<String, String> configs) {
         try {
             admin().createTopic(
-                    new CreateTopic.Request(name, number(replicas), number(count), configs));
+                            new CreateTopic.Request(
+                                    name, number(replicas), number(count), configs));
             report.add("created topic " + name);
             return true;
         } catch (MlogException e) {

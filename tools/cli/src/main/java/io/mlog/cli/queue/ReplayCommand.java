@@ -121,12 +121,9 @@ final class ReplayCommand extends ConfirmedCommand {
         if (deleted > 0) {
             say(
                     "Warning: up to %s deleted before a replay."
-                            .formatted(
-                                    Plural.of(
-                                            deleted, "dead letter was", "dead letters were")));
+                            .formatted(Plural.of(deleted, "dead letter was", "dead letters were")));
         }
-        String outcome =
-                dryRun ? "nothing was changed: this was a dry run" : "nothing was changed";
+        String outcome = dryRun ? "nothing was changed: this was a dry run" : "nothing was changed";
         boolean changes = !dryRun && totals.count() + (skip ? totals.failed : 0) > 0;
         if (changes) {
             if (!confirm()) {
@@ -148,8 +145,7 @@ final class ReplayCommand extends ConfirmedCommand {
                 && deleted == 0
                 && pending.filter(each ->
                                 each.count() > 0
-                                        && each.accuracy()
-                                                == PendingDeadLetters.Accuracy.AT_MOST)
+                                        && each.accuracy() == PendingDeadLetters.Accuracy.AT_MOST)
                         .isPresent()) {
             // This records the progress past other groups' dead letters, which the count
             // includes.

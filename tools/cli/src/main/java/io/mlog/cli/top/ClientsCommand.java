@@ -35,7 +35,6 @@ import picocli.CommandLine.Option;
 public final class ClientsCommand extends AdminCommand {
     private static final int MAX_TOPICS = 3;
 
-
     @Option(
             names = "--topic",
             paramLabel = "NAME",
