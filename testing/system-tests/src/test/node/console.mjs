@@ -95,6 +95,19 @@ export async function sortAndPointAtRows(page, table, name) {
   }
 }
 
+let heldReads;
+
+/** Delays the page's requests until `releaseReads`, so that it misses what happens meanwhile. */
+export async function holdReads(page) {
+  heldReads = Promise.withResolvers();
+  await page.route(/\/api\//, route => heldReads.promise.then(() => route.continue()));
+}
+
+export async function releaseReads(page) {
+  heldReads.resolve();
+  await page.unrouteAll({ behavior: 'wait' });
+}
+
 /** The runbook shows this entry at the top of the window, and has no Markdown left in its text. */
 export async function runbookShows(page, cause) {
   await page.waitForFunction(title => [...document.querySelectorAll('h3')]

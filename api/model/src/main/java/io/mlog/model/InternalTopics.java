@@ -1,5 +1,6 @@
 package io.mlog.model;
 
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +41,16 @@ public final class InternalTopics {
      */
     public static boolean storesClusterState(String topic) {
         return contains(topic) || topic.equals(InternalTopic.SCHEMAS.defaultName());
+    }
+
+    /** The warning before these topics are deleted, if the schemas topic is among them. */
+    public static List<String> deletionWarnings(List<String> topics) {
+        return topics.stream()
+                .filter(InternalTopic.SCHEMAS.defaultName()::equals)
+                .map(
+                        "topic %s stores the schema registry. Without it, the registry has no subjects or schemas, and clients cannot decode the records that use them."
+                                ::formatted)
+                .toList();
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.mlog.console;
 
+import io.mlog.client.SameObject;
 import io.mlog.model.Plural;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ReassignPartitions;
@@ -31,6 +33,8 @@ final class ClusterCommands {
 
     /** Returns the number of partitions that are now moving, and fails if any was rejected. */
     static long reassign(Visit visit, Query query) {
+        query.optional("shown")
+                .ifPresent(shown -> requireSameMove(visit, query.partition(), shown));
         List<ReassignPartitions.Moved> partitions =
                 visit.admin()
                         .reassign(
@@ -53,6 +57,18 @@ final class ClusterCommands {
         return partitions.stream().filter(ReassignPartitions.Moved::underWay).count();
     }
 
+    /**
+     * {@code shown} has the comma-separated replicas of the reassignment that is to be cancelled.
+     */
+    private static void requireSameMove(Visit visit, TopicPartition partition, String shown) {
+        if (visit.admin().reassignments(Optional.of(partition.topic())).stream()
+                .noneMatch(move ->
+                        move.partition() == partition.partition()
+                                && String.join(",", move.replicas()).equals(shown))) {
+            throw Query.refusal("this reassignment has ended, so nothing was cancelled");
+        }
+    }
+
     private static ReassignPartitions.Target target(Query query) {
         if (query.flag("cancel")) {
             return new ReassignPartitions.Target.Cancel();
@@ -67,8 +83,13 @@ final class ClusterCommands {
                 Stream.of(query.text("to").split(",")).map(String::strip).toList());
     }
 
-    static LeaveCluster.Response decommission(Visit visit, Query query) {
-        return visit.admin().leave(query.text("node"), query.flag("fewer"));
+    /**
+     * With {@code resume}, a cancelled decommissioning does not start again, and has no progress.
+     */
+    static Optional<LeaveCluster.Response> decommission(Visit visit, Query query) {
+        return query.flag("resume")
+                ? new SameObject(visit.admin()).resumeLeave(query.text("node"), query.flag("fewer"))
+                : Optional.of(visit.admin().leave(query.text("node"), query.flag("fewer")));
     }
 
     static boolean keepBroker(Visit visit, Query query) {

@@ -1,8 +1,10 @@
 package io.mlog.console;
 
+import io.mlog.client.SameObject;
 import io.mlog.client.Schemas;
 import io.mlog.console.registry.ValueEncoder;
 import io.mlog.model.KeyHash;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.Bytes;
@@ -38,6 +40,7 @@ final class Commands {
 
     /** A config without a value goes back to its default. */
     static String alterTopic(Visit visit, Query query) {
+        requireShownTopic(visit, query);
         Map<String, Optional<String>> configs = new HashMap<>();
         configs(query)
                 .forEach((name, value) ->
@@ -49,13 +52,26 @@ final class Commands {
                 .topic();
     }
 
+    /** The parameter {@code identity} is the ID of the topic that the dialog has previewed. */
+    private static void requireShownTopic(Visit visit, Query query) {
+        Optional<TopicId> shown;
+        try {
+            shown = query.optional("identity").map(TopicId::parse);
+        } catch (IllegalArgumentException e) {
+            throw Query.refusal("invalid identity: " + e.getMessage());
+        }
+        shown.ifPresent(id -> new SameObject(visit.admin()).requireTopic(query.text("topic"), id));
+    }
+
     static String deleteTopic(Visit visit, Query query) {
+        requireShownTopic(visit, query);
         String topic = query.text("topic");
         visit.admin().deleteTopic(topic);
         return topic;
     }
 
     static long deleteRecords(Visit visit, Query query) {
+        requireShownTopic(visit, query);
         return visit.inspect()
                 .deletingRecords(
                         query.partition().topic(),
@@ -66,6 +82,13 @@ final class Commands {
 
     static String deleteGroup(Visit visit, Query query) {
         String group = query.text("group");
+        Optional<String> shown = query.optional("identity");
+        if (shown.isPresent()
+                && !shown.get().equals(visit.admin().describeGroup(group).fingerprint())) {
+            throw Query.refusal(
+                    "group %s has changed since this dialog was opened, so it was not deleted"
+                            .formatted(group));
+        }
         visit.admin().deleteGroup(group);
         return group;
     }

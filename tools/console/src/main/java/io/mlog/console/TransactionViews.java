@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;
 import static java.util.Comparator.comparingLong;
 
+import io.mlog.client.SameObject;
 import io.mlog.client.TransactionList;
 import io.mlog.client.why.HoldingTransaction;
 import io.mlog.model.Plural;
@@ -42,7 +43,8 @@ final class TransactionViews {
             long ageMs,
             OptionalLong timeoutInMs,
             Rows<TopicPartition> partitions,
-            OptionalLong firstOffset) {}
+            OptionalLong firstOffset,
+            OptionalLong startMs) {}
 
     record Transactions(Rows<Row> transactions, List<String> gaps) {}
 
@@ -101,7 +103,8 @@ final class TransactionViews {
                 new Rows<>(
                         status.partitions().size(),
                         status.partitions().stream().sorted().limit(MAX_PARTITIONS).toList()),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                status.startMs());
     }
 
     private static Row unknown(HoldingTransaction each, long nowMs) {
@@ -112,11 +115,14 @@ final class TransactionViews {
                 Math.max(0, nowMs - each.open().sinceMs()),
                 OptionalLong.empty(),
                 new Rows<>(1, List.of(each.partition())),
-                OptionalLong.of(each.open().firstOffset()));
+                OptionalLong.of(each.open().firstOffset()),
+                OptionalLong.empty());
     }
 
     static boolean abort(Visit visit, Query query) {
-        if (query.flag("id")) {
+        if (query.flag("start")) {
+            new SameObject(visit.admin()).abortTransaction(query.text("id"), query.number("start"));
+        } else if (query.flag("id")) {
             visit.admin().abortTransaction(query.text("id"));
         } else {
             visit.admin().abortHangingTransaction(query.partition(), query.number("offset"));

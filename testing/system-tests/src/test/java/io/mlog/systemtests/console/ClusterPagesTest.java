@@ -8,6 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.LongTest;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @LongTest
 final class ClusterPagesTest {
+    private static final String STAYS = "node-3 stays in the cluster";
     private static final String DENIED = "User:alice is not allowed";
     private static final String VALUE = "Value (leave empty for the default)";
 
@@ -155,6 +157,8 @@ final class ClusterPagesTest {
 
         Browser browser =
                 console.asAdministrator("/brokers")
+                        .play("seeRow", "^node-3 .* leaving ")
+                        .accessible()
                         .follow("node-3")
                         .see("Finish decommissioning…")
                         .press("Keep broker…")
@@ -163,7 +167,30 @@ final class ClusterPagesTest {
                         .press("Keep broker")
                         .play("closed");
 
-        browser.miss("Finish decommissioning…").see("Decommission…");
+        browser.miss("Finish decommissioning…").see("Decommission…").see(STAYS).accessible();
+        assertThat(admin.cancelLeave("node-3")).as("still leaving").isFalse();
+
+        // The broker is kept elsewhere while the dialog and the command are repeating their
+        // request.
+        browser.play("reload")
+                .press("Decommission…")
+                .play("tick", "Reduce the replication factor")
+                .fill("Type the node ID to confirm", "node-3")
+                .press("Decommission")
+                .see("Reassigning");
+        try (Child command =
+                console.startAsAdministrator("cluster", "leave", "node-3", "--fewer-replicas")) {
+            command.out()
+                    .awaitLine(
+                            SecureConsole.LIMIT,
+                            "the progress",
+                            line -> line.contains("reassigning"));
+            assertThat(admin.cancelLeave("node-3")).isTrue();
+
+            browser.see(STAYS).accessible();
+            assertThat(command.awaitExit(SecureConsole.LIMIT)).isOne();
+            assertThat(command.output()).contains(STAYS);
+        }
         assertThat(admin.cancelLeave("node-3")).as("still leaving").isFalse();
         change("reassignment-bytes-per-second", "100000000");
     }

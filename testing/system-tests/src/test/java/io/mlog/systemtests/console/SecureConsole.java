@@ -8,6 +8,7 @@ import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -108,6 +109,14 @@ final class SecureConsole implements AutoCloseable {
                 Launch.of("sh", "-ec", "unset MLOG_CONTEXT; " + script)
                         .env("PATH", Checkout.root().resolve("bin") + ":" + System.getenv("PATH"))
                         .env("XDG_CONFIG_HOME", folder.resolve("contexts").toString()));
+    }
+
+    Child startAsAdministrator(String... words) throws IOException {
+        return Child.start(
+                Launch.bin("mlog", words)
+                        .env(
+                                "MLOG_CLIENT_CONFIG",
+                                files.client(SecureFiles.ADMIN).resolve("client.conf").toString()));
     }
 
     /** Runs the command that the dialog or page shows, as the administrator. */

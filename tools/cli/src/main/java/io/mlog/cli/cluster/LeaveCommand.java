@@ -6,8 +6,10 @@ import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.TimeSpan;
 import io.mlog.client.AdminClient;
+import io.mlog.client.SameObject;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ListDeletedTopics;
@@ -106,16 +108,16 @@ final class LeaveCommand extends ConfirmedCommand {
                     cancelled);
             return 0;
         }
-        boolean known =
-                admin().describeCluster().nodes().stream().anyMatch(each -> each.id().equals(node));
+        boolean known = brokerId(node).isPresent();
+        confirmation.about().object("broker " + node, () -> brokerId(node));
         if (known) {
             warnOfKeptData(node);
         }
         if (known && !confirmIfInteractive("This permanently decommissions %s.".formatted(node))) {
             return 1;
         }
+        LeaveCluster.Response progress = admin().leave(node, fewerReplicas);
         while (true) {
-            LeaveCluster.Response progress = admin().leave(node, fewerReplicas);
             String now = Printable.of(text(progress, known));
             if (!now.equals(told)) {
                 told = now;
@@ -145,6 +147,16 @@ final class LeaveCommand extends ConfirmedCommand {
                 return 1;
             }
             TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+            Optional<LeaveCluster.Response> next =
+                    new SameObject(admin()).resumeLeave(node, fewerReplicas);
+            if (next.isEmpty()) {
+                say(
+                        spec.commandLine().getErr(),
+                        Printable.of(node)
+                                + " stays in the cluster, because its decommissioning was cancelled");
+                return 1;
+            }
+            progress = next.get();
         }
     }
 
@@ -182,6 +194,13 @@ final class LeaveCommand extends ConfirmedCommand {
                     "warning: the cluster keeps deleted data of %s, and the part on %s is not moved. Undelete what you need first: see 'mlog topic deleted'."
                             .formatted(Plural.of(topics.size(), "topic"), Printable.of(node)));
         }
+    }
+
+    private Optional<Integer> brokerId(String node) {
+        return admin().describeCluster().nodes().stream()
+                .filter(each -> each.id().equals(node))
+                .map(DescribeCluster.Node::brokerId)
+                .findAny();
     }
 
     private static String text(LeaveCluster.Response progress, boolean known) {

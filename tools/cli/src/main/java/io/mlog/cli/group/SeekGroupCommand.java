@@ -10,6 +10,8 @@ import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
 import io.mlog.client.StartAt;
 import io.mlog.model.Plural;
+import io.mlog.model.ReplayGroups;
+import io.mlog.model.TopicPartition;
 import io.mlog.services.text.JsonText;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -18,8 +20,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,7 +134,11 @@ final class SeekGroupCommand implements Callable<Integer> {
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             SeekPlan plan = SeekPlan.of(admin, name, topic, Set.copyOf(partitions), where.chosen());
+            confirmation.warn(ReplayGroups.warnings(name));
             if (!dryRun) {
+                plan.moves()
+                        .forEach(move ->
+                                confirmation.about().topic(admin, move.partition().topic()));
                 if (!confirmation.askIfInteractive(
                         connect,
                         admin,
@@ -138,11 +146,33 @@ final class SeekGroupCommand implements Callable<Integer> {
                                 .formatted(name, Plural.of(plan.moves().size(), "partition")))) {
                     return 1;
                 }
+                if (confirmation.isInteractive(connect)) {
+                    plan = withPresentOffsets(admin, plan);
+                }
                 plan.carryOut(admin);
             }
             print(plan);
         }
         return 0;
+    }
+
+    /** The group may have moved while the question was open. */
+    private SeekPlan withPresentOffsets(AdminClient admin, SeekPlan shown) {
+        Map<TopicPartition, OptionalLong> present =
+                SeekPlan.of(admin, shown.group(), topic, Set.copyOf(partitions), where.chosen())
+                        .moves()
+                        .stream()
+                        .collect(Collectors.toMap(SeekPlan.Move::partition, SeekPlan.Move::from));
+        return new SeekPlan(
+                shown.group(),
+                shown.moves().stream()
+                        .map(move ->
+                                new SeekPlan.Move(
+                                        move.partition(),
+                                        present.getOrDefault(
+                                                move.partition(), OptionalLong.empty()),
+                                        move.to()))
+                        .toList());
     }
 
     private void print(SeekPlan plan) {

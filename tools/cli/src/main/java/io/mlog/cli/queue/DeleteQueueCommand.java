@@ -93,6 +93,7 @@ final class DeleteQueueCommand implements Callable<Integer> {
                 confirmation.warn(new LossCheck(admin).ofDeletion(plan.topics, false));
             }
             if (!dryRun) {
+                confirmation.about().topics(admin, plan.topics);
                 if (!confirmation.ask(connect, admin)) {
                     return 1;
                 }

@@ -53,12 +53,15 @@ public final class Confirmation {
     }
 
     private boolean prompt(String cluster, Supplier<String> answer) {
+        boolean hasTerminal = Terminal.is(Terminal.Stream.IN);
+        if (hasTerminal) {
+            shown.remember();
+        }
         say("Cluster: " + cluster);
-        if (!Terminal.is(Terminal.Stream.IN)) {
+        if (!hasTerminal) {
             say("mlog: nothing was changed: add --yes to confirm");
             return false;
         }
-        shown.remember();
         PrintWriter err = command.commandLine().getErr();
         err.print("Continue? [y/N] ");
         err.flush();

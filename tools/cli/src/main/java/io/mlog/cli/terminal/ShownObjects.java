@@ -2,7 +2,6 @@ package io.mlog.cli.terminal;
 
 import io.mlog.client.AdminClient;
 import io.mlog.model.MlogException;
-import io.mlog.model.TopicId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,13 +43,6 @@ public final class ShownObjects {
 
     public ShownObjects link(AdminClient admin, String link) {
         return object("link " + link, () -> admin.links().describe(link).sourceClusterId());
-    }
-
-    /** The ID that the user has confirmed, for the broker to check; empty without a question. */
-    public Optional<TopicId> topicId(String topic) {
-        return remembered.get("topic " + topic) instanceof TopicId id
-                ? Optional.of(id)
-                : Optional.empty();
     }
 
     void remember() {

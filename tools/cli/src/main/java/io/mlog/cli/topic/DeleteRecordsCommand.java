@@ -77,6 +77,7 @@ final class DeleteRecordsCommand implements Callable<Integer> {
 
     /** Without a preview the deletion is expected to fail, but the topic may change meanwhile. */
     private boolean confirm(AdminClient admin, PartitionOffset before) {
+        confirmation.about().topic(admin, before.topic());
         List<String> preview = new LossCheck(admin).ofRecords(before);
         return preview.isEmpty()
                 ? confirmation.askIfInteractive(

@@ -4,6 +4,7 @@ import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.ListDeletedTopics.Entry;
@@ -98,6 +99,8 @@ final class DeleteTopicCommand extends ConfirmedCommand {
 
     /** Without a preview the deletion is expected to fail, but the topic may appear meanwhile. */
     private boolean confirmDeletion(List<String> names) {
+        confirmation.about().topics(admin(), names);
+        confirmation.warn(InternalTopics.deletionWarnings(names));
         List<String> preview = new LossCheck(admin()).ofDeletion(names, permanently);
         return preview.isEmpty()
                 ? confirmIfInteractive(

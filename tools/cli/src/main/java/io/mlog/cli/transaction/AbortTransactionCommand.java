@@ -2,6 +2,7 @@ package io.mlog.cli.transaction;
 
 import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Names;
+import io.mlog.client.SameObject;
 import io.mlog.model.TopicPartition;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,11 +55,18 @@ final class AbortTransactionCommand extends ConfirmedCommand {
     protected int run() {
         Optional<String> id = Names.optional(spec, "id", argument, option);
         check(id);
+        // A script aborts whichever transaction is open, and a person the one that was open at the
+        // question.
+        Optional<Long> startMs =
+                id.filter(_ -> confirmation.isInteractive(connect))
+                        .map(name -> admin().describeTransaction(name).startMs().orElse(-1));
         if (!confirmIfInteractive("This aborts the transaction and discards its records.")) {
             return 1;
         }
         if (id.isPresent()) {
-            admin().abortTransaction(id.get());
+            startMs.ifPresentOrElse(
+                    shown -> new SameObject(admin()).abortTransaction(id.get(), shown),
+                    () -> admin().abortTransaction(id.get()));
             output.tell(
                     TransactionForms.aborted(id.get()),
                     "transactionalId",

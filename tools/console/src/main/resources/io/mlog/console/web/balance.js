@@ -31,7 +31,7 @@ function summary({ state, mode, running, planned, bytes: left }) {
 }
 
 const shareColumns = plan => [
-  ['Broker', row => html`<a href=${brokerUrl(row.node)}>${row.node}</a>${row.state !== 'up' && ` (${row.state})`}`, 'whole'],
+  ['Broker', row => html`<a class=${row.state === 'up' ? '' : 'in-text'} href=${brokerUrl(row.node)}>${row.node}</a>${row.state !== 'up' && ` (${row.state})`}`, 'whole'],
   ['Rack', row => row.rack ?? '–', 'wide whole'],
   ['Replicas', row => change(row.replicas, row.plannedReplicas), 'number wide'],
   ['Partitions led', row => change(row.leaders, plan.moves.length ? row.plannedLeaders : row.leaders), 'number wide'],

@@ -1,10 +1,10 @@
 // The brokers, whether each may be stopped, the balancer's plan, and one broker with its charts and settings.
-import { html, useRef } from './ui.js';
+import { html, useRef, useState } from './ui.js';
 import { brokerUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Balance } from './balance.js';
 import { BrokerSettings } from './configs.js';
-import { Decommission, KeepBroker } from './decommission.js';
+import { Decommission, KeepBroker, stays } from './decommission.js';
 import { Action } from './dialog.js';
 import { duration, number, plural } from './format.js';
 import { History } from './history.js';
@@ -23,11 +23,14 @@ function role({ node, controller }) {
   return node.roles.includes('voter') ? 'voter' : 'observer';
 }
 
+const isLeaving = (plan, node) => plan?.brokers.some(each => each.node === node && each.state === 'leaving');
+const stateOf = ({ node: { state }, leaving }) => (leaving ? `${state}, leaving` : state).replace('up, ', '');
+
 const COLUMNS = [
   ['Broker', ({ node }) => html`<a href=${brokerUrl(node.id)}>${node.id}</a>`, 'whole'],
   ['ID', ({ node }) => node.brokerId, 'number'],
   ['Role', role, 'whole'],
-  ['State', ({ node }) => html`<span class=${node.state === 'up' ? '' : 'late'}>${node.state}</span>`, 'whole'],
+  ['State', row => html`<span class=${stateOf(row) === 'up' ? '' : 'late'}>${stateOf(row)}</span>`, 'whole'],
   ['Address', ({ node }) => node.addr, 'wide whole'],
   ['Version', ({ node }) => node.version, 'wide whole'],
   ['Partitions led', ({ node }) => number(node.leads), 'number wide'],
@@ -43,10 +46,16 @@ function BackupAge() {
   return html`<p>Backup age: ${data.ageMs ? duration(data.ageMs) : 'no records are waiting'}${unknown}</p>`;
 }
 
+function BrokerTable({ brokers }) {
+  const { data: plan } = useAnswer('balance', {}, { everyMs: 5000 });
+  const rows = brokers.map(each => ({ ...each, leaving: isLeaving(plan, each.node.id) }));
+  return html`<${Table} label="Brokers" columns=${COLUMNS} rows=${rows} id=${({ node }) => node.id} />`;
+}
+
 export const Brokers = () => html`
   <${Title} text="Brokers" />
   <${Answered} answer=${useAnswer('brokers')}>${brokers => html`
-    <${Table} label="Brokers" columns=${COLUMNS} rows=${brokers} id=${({ node }) => node.id} />
+    <${BrokerTable} brokers=${brokers} />
     ${!brokers.some(each => each.controller) && html`<p class="finding problem">The cluster has no controller.</p>`}
     <p class="quiet">
       The brokers lead ${plural(brokers.reduce((sum, { node }) => sum + node.leads, 0), 'partition')}, including internal topics.${' '}
@@ -57,8 +66,8 @@ export const Brokers = () => html`
   <${Reassignments} />
   <${Balance} />`;
 
-const facts = ({ node, controller }) => [
-  `ID ${node.brokerId}`, controller && 'controller', node.state, node.addr, `version ${node.version}`,
+const facts = ({ node, controller }, leaving) => [
+  `ID ${node.brokerId}`, controller && 'controller', stateOf({ node, leaving }), node.addr, `version ${node.version}`,
   `leads ${plural(node.leads, 'partition')}`, `${plural(node.replicas, 'replica')}, including internal topics`,
 ].filter(Boolean).join(' · ');
 
@@ -71,15 +80,18 @@ export function Broker({ node }) {
   // The dialog outlives the broker that it removes.
   const known = useRef();
   known.current = present?.node ?? known.current;
-  const leaving = plan?.brokers.some(each => each.node === node && each.state === 'leaving');
+  const leaving = isLeaving(plan, node);
+  const [kept, setKept] = useState(false);
   return html`
     <${Title} text=${node}>
-      ${leaving && html`<${Action} label="Keep broker…" needs="ALTER_CLUSTER" dialog=${KeepBroker} node=${node} />`}
+      ${leaving && html`<${Action} label="Keep broker…" needs="ALTER_CLUSTER" dialog=${KeepBroker} node=${node} onKept=${() => setKept(true)} />`}
       ${known.current && !denied && html`
-        <${Action} key="leave" label=${leaving ? 'Finish decommissioning…' : 'Decommission…'} needs="ALTER_CLUSTER" dialog=${Decommission} broker=${known.current} />`}
+        <${Action} key="leave" label=${leaving ? 'Finish decommissioning…' : 'Decommission…'} needs="ALTER_CLUSTER"
+          dialog=${Decommission} broker=${known.current} leaving=${leaving} />`}
     <//>
-    <${Answered} answer=${brokers}>${() => html`<p class="quiet">${present ? facts(present) : 'This broker is not a member of the cluster.'}</p>`}<//>
+    <${Answered} answer=${brokers}>${() => html`<p class="quiet">${present ? facts(present, leaving) : 'This broker is not a member of the cluster.'}</p>`}<//>
     ${leaving && html`<p class="finding warning">This broker is being decommissioned.</p>`}
+    ${kept && present && !leaving && html`<p class="finding note" role="status">${stays(node)}</p>`}
     ${present && html`<${History} node=${node} />`}
     ${(present || brokers.problem) && html`<${BrokerSettings} node=${node} />`}`;
 }

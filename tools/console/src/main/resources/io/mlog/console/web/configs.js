@@ -56,7 +56,7 @@ function ChangeConfig({ topic, config, onClose }) {
   return html`
     <${PreviewedDialog} title="Change ${config.name}" verb="Change" onClose=${onClose}
       change=${{ change: 'config', topic, name: config.name }} value=${value}
-      run=${() => command('alter-topic', { topic }, line)} shell=${mlog('topic alter', { topic, config: line })}>
+      run=${identity => command('alter-topic', { topic, identity }, line)} shell=${mlog('topic alter', { topic, config: line })}>
       <${ValueField} name=${config.name} field=${field('value')} />
     <//>`;
 }

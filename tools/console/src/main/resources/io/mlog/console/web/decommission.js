@@ -10,10 +10,13 @@ import { mlog } from './shell.js';
 
 const REPEAT_MS = 1000;
 
+export const stays = node => `Decommissioning was cancelled. ${node} stays in the cluster.`;
+
 const told = ({ node, phase, partitions }) => ({
   MOVING: `Reassigning ${plural(partitions, 'partition')} of ${node} to other brokers.`,
   LEAVING: `No replicas remain. ${node} is leaving the metadata quorum.`,
   LEFT: `${node} has left the cluster.`,
+  CANCELLED: stays(node),
 })[phase];
 
 /** The links open another tab, because the broker leaves only while the dialog is open. */
@@ -22,16 +25,20 @@ function Blockers() {
   return data?.blockers.map(blocker => html`<p class="finding warning"><span>${blocker.sentence}</span><${RunbookLink} of=${blocker} target="_blank" /></p>`);
 }
 
-export function Decommission({ broker: { id: node, addr }, onClose }) {
+export function Decommission({ broker: { id: node, addr }, leaving, onClose }) {
   const [{ typed, fewer }, field, set] = useForm({});
   const [{ progress, problem }, setState] = useState({});
-  const request = { node, fewer: fewer ? 1 : '' };
+  // Only a dialog that was opened to begin the decommissioning may begin it, and only once.
+  const [finishing] = useState(leaving);
+  const request = { node, fewer: fewer ? 1 : '', resume: finishing || progress ? 1 : '' };
+  const show = next => setState({ progress: next ?? { node, phase: 'CANCELLED' } });
   const left = progress?.phase === 'LEFT';
+  const running = progress && !left && progress.phase !== 'CANCELLED';
   useEffect(() => {
-    if (!progress || left) return undefined;
+    if (!running) return undefined;
     const stop = new AbortController();
     const next = setTimeout(() => ask('decommission', request, { body: '', signal: stop.signal }).then(
-      answer => setState({ progress: answer }),
+      show,
       failure => stop.signal.aborted || setState({ progress, problem: failure }),
     ), REPEAT_MS);
     return () => {
@@ -42,7 +49,7 @@ export function Decommission({ broker: { id: node, addr }, onClose }) {
   const close = () => (left ? go(url('/brokers')) : onClose());
   return html`
     <${Dialog} title="Decommission ${node}" verb="Decommission" danger stays disabled=${typed !== node || Boolean(progress)} onClose=${close}
-      run=${async () => setState({ progress: await command('decommission', request) })} shell=${mlog('cluster leave', { node, 'fewer-replicas': fewer })}>
+      run=${() => command('decommission', request).then(show)} shell=${mlog('cluster leave', { node, 'fewer-replicas': fewer })}>
       <p>The broker's replicas are reassigned to other brokers. The broker is then permanently removed from the cluster, and its process exits.</p>
       ${addr === useContext(Visitor).broker && html`<p class="finding warning">This broker serves this page. Use the console of another broker to see the result.</p>`}
       <label class="check">
@@ -51,13 +58,13 @@ export function Decommission({ broker: { id: node, addr }, onClose }) {
       </label>
       <${Field} label="Type the node ID to confirm" disabled=${Boolean(progress)} ...${field('typed')} />
       <p role="status"><strong>${progress && told(progress)}</strong></p>
-      ${progress && !left && html`<${Blockers} /><p class="quiet">If you close this dialog, the replicas keep moving. Open it again to finish.</p>`}
+      ${running && html`<${Blockers} /><p class="quiet">If you close this dialog, the replicas keep moving. Open it again to finish.</p>`}
       <${Problem} of=${problem} />
     <//>`;
 }
 
-export const KeepBroker = ({ node, onClose }) => html`
+export const KeepBroker = ({ node, onKept, onClose }) => html`
   <${Dialog} title="Keep ${node}" verb="Keep broker" onClose=${onClose}
-    run=${() => command('keep-broker', { node })} shell=${mlog('cluster leave', { node, cancel: true })}>
+    run=${() => command('keep-broker', { node }).then(onKept)} shell=${mlog('cluster leave', { node, cancel: true })}>
     <p>Decommissioning stops, and the broker stays in the cluster.</p>
   <//>`;

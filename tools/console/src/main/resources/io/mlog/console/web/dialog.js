@@ -3,15 +3,18 @@ import { html, useContext, useEffect, useLayoutEffect, useRef, useState, Visitor
 import { ClusterName, Problem, Shell } from './parts.js';
 import { usePermission } from './permissions.js';
 
-/** A button that opens a dialog with the other properties; nothing if the console is read-only, or the user lacks what the action `needs`. */
+/**
+ * A button that opens a dialog with the other properties; nothing if the console is read-only, or the user lacks what the action `needs`.
+ * With `onOpen`, the page shows the dialog, which then outlives the button.
+ */
 export const Action = properties => useContext(Visitor).mayChange && html`<${Offer} ...${properties} />`;
 
-function Offer({ label, name, needs, dialog, primary, ...properties }) {
+function Offer({ label, name, needs, dialog, onOpen, primary, ...properties }) {
   const [open, setOpen] = useState(false);
   const permitted = usePermission(needs);
   return html`
     ${permitted === undefined && html`<span class="loading" hidden />`}
-    ${permitted && html`<button class=${primary ? 'primary' : ''} aria-label=${name} onClick=${() => setOpen(true)}>${label}</button>`}
+    ${permitted && html`<button class=${primary ? 'primary' : ''} aria-label=${name} onClick=${onOpen ?? (() => setOpen(true))}>${label}</button>`}
     ${open && html`<${dialog} ...${properties} onClose=${() => setOpen(false)} />`}`;
 }
 

@@ -2,11 +2,12 @@
 import { html } from './ui.js';
 import { go, groupUrl, parameters, recordUrl, topicUrl, url } from './address.js';
 import { command, useAnswer } from './api.js';
-import { Action, Dialog } from './dialog.js';
+import { Action } from './dialog.js';
 import { duration, number, plural, second } from './format.js';
 import { Findings, RunbookLink } from './findings.js';
 import { History } from './history.js';
 import { Answered, Behind, NameFilter, Title, Track } from './parts.js';
+import { PreviewedDialog } from './preview.js';
 import { Seek } from './seek.js';
 import { Deliveries, PENDING_COLUMN, SHARE_COLUMNS, shareVerdict } from './share-group.js';
 import { mlog } from './shell.js';
@@ -81,12 +82,13 @@ function verdict({ known, partial, records, waitingMs }) {
 }
 
 function DeleteGroup({ summary: { name: group, members, share }, onClose }) {
-  const run = async () => {
-    await command('delete-group', { group });
+  const run = async identity => {
+    await command('delete-group', { group, identity });
     go(url('/groups'));
   };
   return html`
-    <${Dialog} title="Delete ${group}" verb="Delete" danger run=${run} onClose=${onClose} shell=${mlog('group delete', { group })}>
+    <${PreviewedDialog} title="Delete ${group}" verb="Delete" danger run=${run} onClose=${onClose}
+      change=${{ change: 'group', group }} shell=${mlog('group delete', { group })}>
       <p>This permanently deletes the group and its ${share ? 'start offsets and delivery counts' : 'committed offsets'}. No records are deleted.</p>
       ${members > 0 && html`<p class="finding warning">The group has ${plural(members, 'member')}. Stop them first.</p>`}
     <//>`;

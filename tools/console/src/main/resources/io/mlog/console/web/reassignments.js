@@ -1,5 +1,5 @@
 // Reassignments: starting one, their progress, and cancelling one.
-import { html } from './ui.js';
+import { html, useState } from './ui.js';
 import { topicUrl } from './address.js';
 import { command, useAnswer } from './api.js';
 import { Action, Dialog, useForm } from './dialog.js';
@@ -31,11 +31,15 @@ export function Reassign({ summary: { name: topic, partitions, replicas }, onClo
 
 const nameOf = ({ move }) => `${move.topic}-${move.partition}`;
 
-const Cancel = ({ move: { topic, partition }, onClose }) => html`
-  <${Dialog} title="Cancel the reassignment of ${topic}-${partition}" verb="Cancel reassignment" danger onClose=${onClose}
-    run=${() => command('reassign', { topic, partition, cancel: 1 })} shell=${mlog('topic reassign', { topic, partition, cancel: true })}>
-    <p>The partition keeps its original replicas, and the copied data is deleted. The balancer can plan the same move again.</p>
-  <//>`;
+function Cancel({ move: { topic, partition, replicas }, onClose }) {
+  // A refresh can show the next reassignment of the partition behind the dialog.
+  const [shown] = useState(replicas.join(','));
+  return html`
+    <${Dialog} title="Cancel the reassignment of ${topic}-${partition}" verb="Cancel reassignment" danger onClose=${onClose}
+      run=${() => command('reassign', { topic, partition, cancel: 1, shown })} shell=${mlog('topic reassign', { topic, partition, cancel: true })}>
+      <p>The partition keeps its original replicas, and the copied data is deleted. The balancer can plan the same move again.</p>
+    <//>`;
+}
 
 const progress = row => (row.percent === null ? '–' : html`
   <progress class="wide" aria-label="Progress of ${nameOf(row)}" max="100" value=${row.percent} />${` ${row.percent} %`}`);

@@ -31,7 +31,7 @@ export function AddPartitions({ summary, onClose }) {
   const [form, field] = useForm({ topic: summary.name, partitions: summary.partitions + 1 });
   return html`
     <${PreviewedDialog} title="Add partitions" verb="Add" onClose=${onClose} change=${{ change: 'partitions', ...form }}
-      run=${() => command('alter-topic', form)} shell=${mlog('topic alter', form)}>
+      run=${identity => command('alter-topic', { ...form, identity })} shell=${mlog('topic alter', form)}>
       <p>Adding partitions can change the partition to which a key is written. Partitions cannot be removed later.</p>
       <${Field} label="Total number of partitions" type="number" required min=${summary.partitions + 1} ...${field('partitions')} />
     <//>`;
@@ -43,7 +43,7 @@ export function DeleteRecords({ topic, partition, offset: first = '', log, onClo
   return html`
     <${PreviewedDialog} title="Delete records of ${topic}-${partition}" verb="Delete records" danger disabled=${typed !== topic} onClose=${onClose}
       change=${{ change: 'records', topic, partition, offset }}
-      run=${() => command('delete-records', { topic, partition, offset })} shell=${mlog('topic delete-records', { topic, partition, 'before-offset': offset })}>
+      run=${identity => command('delete-records', { topic, partition, offset, identity })} shell=${mlog('topic delete-records', { topic, partition, 'before-offset': offset })}>
       <p>This permanently deletes every record of the partition below the offset, even if a consumer has not read it yet.</p>
       ${log && html`<p class="quiet">The log starts at offset ${number(log.start)}. To delete all of its records, enter ${log.end}.</p>`}
       <${Field} label="First offset to keep" type="number" required min="0" ...${field('offset')} />
@@ -53,8 +53,8 @@ export function DeleteRecords({ topic, partition, offset: first = '', log, onClo
 
 export function DeleteTopic({ summary: { name: topic }, onClose }) {
   const [{ typed }, field] = useForm({});
-  const run = async () => {
-    await command('delete-topic', { topic });
+  const run = async identity => {
+    await command('delete-topic', { topic, identity });
     go(url('/topics'));
   };
   return html`
