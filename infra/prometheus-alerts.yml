@@ -76,7 +76,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} truncated committed records that the leader does not have"
-          description: "Records lost since the broker's start: {{ $value }}. The broker's log names the file with a saved copy."
+          description: "Records lost since the broker's start: {{ $value }}. The broker's log names the file in which they are set aside."
           runbook: "docs/operations/runbook.md#mlogrecordslost"
       - alert: MlogDiskFillsUp
         expr: mlog_disk_free_bytes < 0.1 * mlog_disk_size_bytes

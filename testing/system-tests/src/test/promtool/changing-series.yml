@@ -48,7 +48,7 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
               summary: a truncated committed records that the leader does not have
-              description: "Records lost since the broker's start: 5. The broker's log names the file with a saved copy."
+              description: "Records lost since the broker's start: 5. The broker's log names the file in which they are set aside."
               runbook: docs/operations/runbook.md#mlogrecordslost
 
   - name: a group changes its coordinator, and the targets have a label "group"

@@ -1,20 +1,20 @@
 package io.mlog.broker;
 
 import io.mlog.broker.clients.ClientFindings;
+import io.mlog.broker.disk.BrokerKeptFiles;
 import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;
 import io.mlog.broker.disk.JournalMaintenance;
 import io.mlog.broker.disk.KeptLogs;
+import io.mlog.broker.disk.KeptRetention;
 import io.mlog.broker.disk.LogCompaction;
 import io.mlog.broker.disk.LogMaintenance;
 import io.mlog.broker.disk.LogMetrics;
 import io.mlog.broker.disk.MetadataFindings;
 import io.mlog.broker.disk.RecoveryProgress;
 import io.mlog.broker.disk.Repairs;
-import io.mlog.broker.disk.RescuedFiles;
 import io.mlog.broker.disk.RetentionFloors;
-import io.mlog.broker.disk.RetentionHolds;
 import io.mlog.broker.findings.FindingMetrics;
 import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.http.Readiness;
@@ -288,7 +288,7 @@ final class BrokerStart {
         closing.onEnd(scans::shutdownNow);
         limitPartitions(broker, partitionMemory);
         closing.onEnd(() -> recovered.cancel(false));
-        RetentionHolds holds = new RetentionHolds(broker);
+        KeptRetention holds = new KeptRetention(broker);
         Reconciler reconciler = recover(broker, member, features, recovery);
         recovered.complete(reconciler);
         if (abandoned) {
@@ -377,12 +377,13 @@ final class BrokerStart {
             FeatureContext broker,
             Member member,
             Reconciler reconciler,
-            RetentionHolds holds) {
+            KeptRetention holds) {
         KeptLogs deleted = features.add(new KeptLogs(broker, reconciler));
-        features.add(new RescuedFiles(broker, deleted, holds));
+        features.add(new BrokerKeptFiles(broker, deleted, holds));
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         var compaction = features.add(new LogCompaction(broker));
-        features.add(new LogMaintenance(broker, compaction, features.service(RescuedFiles.class)));
+        features.add(
+                new LogMaintenance(broker, compaction, features.service(BrokerKeptFiles.class)));
         features.add(new JournalMaintenance(broker));
         features.add(new Repairs(broker));
         var disk = features.add(new DiskHealth(broker, features.service(Replication.class)));

@@ -381,8 +381,7 @@ final class FollowerReplica implements Role {
                         && replica.log().logEndOffset()
                                 > Math.max(data.logStartOffset(), replica.log().logStartOffset());
         try {
-            replica.log()
-                    .rollForHold(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
+            replica.log().rollToKeep(Math.min(data.logStartOffset(), replica.log().logEndOffset()));
             if (validBatches.hasRemaining()) {
                 appendCopied(validBatches);
             }
@@ -434,7 +433,7 @@ final class FollowerReplica implements Role {
                 && !matchesLeader
                 && replica.log().epochForOffset(committed) != leaderEpoch()) {
             replica.log().advanceLogStart(committed);
-            replica.log().held().excludeBelow(offset);
+            replica.log().kept().excludeBelow(offset);
         }
         replica.log().advanceLogStart(offset);
     }

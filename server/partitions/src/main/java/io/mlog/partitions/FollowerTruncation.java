@@ -68,9 +68,9 @@ record FollowerTruncation(
      */
     void carryOut(ReplicaState replica) {
         if (replica.link() instanceof LinkView.Truncating wanted) {
-            new LinkTruncation(replica, wanted).saveLocalTail(offset);
+            new LinkTruncation(replica, wanted).setAsideLocalTail(offset);
         } else {
-            lost.save(replica);
+            lost.setAside(replica);
             Undeletion undeletion = replica.undeletion();
             if (undeletion != null && lost.isEmpty() && !replica.log().isCorrupt()) {
                 undeletion.saveFrom(offset, replica.log());
@@ -78,10 +78,10 @@ record FollowerTruncation(
         }
         if (remoteEnd != null) {
             remoteEnd.localOnly().saveMissing(replica);
-            holdBelow(replica.tiered().remote().start(), replica);
+            keepBelow(replica.tiered().remote().start(), replica);
             replica.log().restartAt(offset, remoteEnd.lastEpoch(), remoteEnd.producers());
         } else if (restarts) {
-            holdBelow(offset, replica);
+            keepBelow(offset, replica);
             replica.log().restartAt(offset);
         } else {
             replica.log().truncateTo(offset);
@@ -92,11 +92,11 @@ record FollowerTruncation(
      * Lets the committed records below the leader's log start offset leave as if retention had
      * removed them here. A restart would delete them although the retention can be undone.
      */
-    private static void holdBelow(long leadersStart, ReplicaState replica) {
+    private static void keepBelow(long leadersStart, ReplicaState replica) {
         PartitionLog log = replica.log();
         long committed = replica.readableEnd();
         long start = Math.min(leadersStart, committed);
-        if (!log.held().isActive() || log.isCorrupt() || start < log.logStartOffset()) {
+        if (!log.kept().isActive() || log.isCorrupt() || start < log.logStartOffset()) {
             return;
         }
         try {

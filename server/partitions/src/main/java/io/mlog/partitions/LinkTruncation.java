@@ -22,11 +22,11 @@ record LinkTruncation(ReplicaState replica, LinkView.Truncating wanted) {
     }
 
     /**
-     * Saves the part of the tail that is in the remote store, unless the local log has it.
+     * Sets aside the part of the tail that is in the remote store, unless the local log has it.
      *
-     * @return the offset from which the local log remains to be saved
+     * @return the offset from which the local log remains to be set aside
      */
-    long saveRemoteTail() throws IOException {
+    long setAsideRemoteTail() throws IOException {
         TieredLog tiered = replica.tiered();
         RemoteLog tail = tiered.remote().startingAt(wanted.saveFrom());
         if (tail.isEmpty()
@@ -38,16 +38,16 @@ record LinkTruncation(ReplicaState replica, LinkView.Truncating wanted) {
                         .keepCopyOf(
                                 tail.start(),
                                 sink -> tiered.tier().download(tiered.id(), tail, sink));
-        saved(tail.start(), tail.end(), file);
+        report(tail.start(), tail.end(), file);
         return tail.end();
     }
 
-    /** Saves the part of the tail that the local log has from {@code offset} on. */
-    void saveLocalTail(long offset) {
+    /** Sets aside the part of the tail that the local log has from {@code offset} on. */
+    void setAsideLocalTail(long offset) {
         PartitionLog log = replica.log();
         long from = Math.max(Math.max(offset, wanted.saveFrom()), log.logStartOffset());
         if (from < log.logEndOffset()) {
-            saved(from, log.logEndOffset(), log.keepCopyFrom(from));
+            report(from, log.logEndOffset(), log.setAsideFrom(from));
         }
     }
 
@@ -66,9 +66,9 @@ record LinkTruncation(ReplicaState replica, LinkView.Truncating wanted) {
         }
     }
 
-    private void saved(long from, long end, Path file) {
+    private void report(long from, long end, Path file) {
         LOG.warn(
-                "link '{}' removes offsets {} to {} of {}; their records are saved in {}",
+                "link '{}' removes offsets {} to {} of {}; their records are set aside in {}",
                 wanted.link(),
                 from,
                 end - 1,

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records that a replica must save before it replaces its log by the remote log (R14).
+ * The records that a replica must set aside before it replaces its log by the remote log (R14).
  *
  * @param missingFrom the first offset whose object is missing or may be corrupt; -1 if there is
  *     none
@@ -38,14 +38,14 @@ record LocalOnlyRecords(long missingFrom, LostRecords lost) {
         }
     }
 
-    /** Saves the records from {@link #missingFrom} on in a file. Blocks on the disk. */
+    /** Sets aside the records from {@link #missingFrom} on in a file. Blocks on the disk. */
     void saveMissing(ReplicaState replica) {
         if (missingFrom >= 0) {
             LOG.error(
-                    "the remote store lacks records of {} from offset {} on; this replica's records are saved in {}",
+                    "the remote store lacks records of {} from offset {} on; this replica's records are set aside in {}",
                     replica.name(),
                     missingFrom,
-                    replica.log().keepCopyFrom(missingFrom));
+                    replica.log().setAsideFrom(missingFrom));
         }
     }
 

@@ -21,7 +21,7 @@ record LostRecords(long from, long committedEnd) {
     }
 
     /** Copies the log from these records on to a file, and reports the loss. Blocks on the disk. */
-    void save(ReplicaState replica) {
+    void setAside(ReplicaState replica) {
         if (isEmpty()) {
             return;
         }
@@ -38,12 +38,12 @@ record LostRecords(long from, long committedEnd) {
 
     private String copy(ReplicaState replica) {
         try {
-            return "a copy is saved in " + replica.log().keepCopyFrom(from);
+            return "a copy is set aside in " + replica.log().setAsideFrom(from);
         } catch (MlogException failure) {
             if (failure.code() != ErrorCode.CORRUPT_MESSAGE) {
                 throw failure;
             }
-            return "a copy cannot be saved: " + failure.reason();
+            return "a copy cannot be set aside: " + failure.reason();
         }
     }
 }

@@ -31,8 +31,8 @@ final class RebuildingLeader implements Role {
     private boolean cutting;
     private volatile String problem = "";
 
-    /** Where the local tail is to be saved from, once the remote tail is saved; -1 until then. */
-    private volatile long unsavedOffset = -1;
+    /** Where the local tail is to be set aside from, after the remote tail; -1 until then. */
+    private volatile long localTailOffset = -1;
 
     /** The backup whose first batches have replaced the log; null until then. */
     private volatile @Nullable RemoteLog downloading;
@@ -120,12 +120,12 @@ final class RebuildingLeader implements Role {
 
     /** The controller removes the remote log when it grants the next epoch. */
     private void truncate(LinkTruncation truncation) throws IOException {
-        if (unsavedOffset < 0) {
-            unsavedOffset = truncation.saveRemoteTail();
+        if (localTailOffset < 0) {
+            localTailOffset = truncation.setAsideRemoteTail();
         }
         // A long copy must not delay a change of the role, after which nothing is truncated here.
-        truncation.saveLocalTail(unsavedOffset);
-        unsavedOffset = Long.MAX_VALUE;
+        truncation.setAsideLocalTail(localTailOffset);
+        localTailOffset = Long.MAX_VALUE;
         change(truncation::truncate);
     }
 
@@ -142,7 +142,7 @@ final class RebuildingLeader implements Role {
         long endBefore = log.logEndOffset();
         if (remote.isEmpty()) {
             change(() -> {
-                new LostRecords(remote.end(), replica.readableEnd()).save(replica);
+                new LostRecords(remote.end(), replica.readableEnd()).setAside(replica);
                 log.restartAt(remote.end());
             });
         } else if (tiered.isKeptLocally()) {
@@ -151,7 +151,7 @@ final class RebuildingLeader implements Role {
             ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
             LocalOnlyRecords localOnly = LocalOnlyRecords.find(replica, remote);
             change(() -> {
-                localOnly.lost().save(replica);
+                localOnly.lost().setAside(replica);
                 localOnly.saveMissing(replica);
                 log.restartAt(remote.end(), remote.lastEpoch(), producers);
             });

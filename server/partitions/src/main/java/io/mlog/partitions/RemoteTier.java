@@ -121,7 +121,7 @@ public interface RemoteTier {
     /**
      * What the repair of a data object may use.
      *
-     * @param local reads the leader's log, and saves corrupt bytes
+     * @param local reads the leader's log, and sets aside corrupt bytes
      * @param sources in the order in which they are tried
      */
     record Repair(

@@ -30,7 +30,7 @@ public final class ReplicaMetrics implements MetricSource {
         }
         samples.counter(
                 "mlog_lost_records",
-                "Committed records truncated on this broker because the leader does not have them. The broker's log names the file with a saved copy.",
+                "Committed records truncated on this broker because the leader does not have them. The broker's log names the file in which they are set aside.",
                 (double) hosted.lostRecords());
         totals.collect(samples);
     }

@@ -55,9 +55,9 @@ public final class ReplicaRepair {
      * A request for batches, as {@link BatchSource.Reader#read} describes.
      *
      * @param currentLeaderEpoch of the requesting replica's role
-     * @param saved whether to read the saved files instead of the log
+     * @param setAside whether to read the set-aside files instead of the log
      */
-    public record Read(int currentLeaderEpoch, long offset, int batchEpoch, boolean saved) {}
+    public record Read(int currentLeaderEpoch, long offset, int batchEpoch, boolean setAside) {}
 
     /**
      * An attempt that has considered this many reports of corruption.
@@ -148,7 +148,7 @@ public final class ReplicaRepair {
     }
 
     /**
-     * Repairs what the peers, the store and the saved files allow. Blocks. Empty if the attempt
+     * Repairs what the peers, the store and the set-aside files allow. Blocks. Empty if the attempt
      * must be repeated.
      */
     public Optional<RepairResult> attempt(List<Peer> peers, Loss loss) {
@@ -235,11 +235,16 @@ public final class ReplicaRepair {
 
     List<BatchSource> sources(List<Peer> peers) {
         int epoch = replica.role().leaderEpoch();
-        // A link's truncation saves records whose offsets and leader epochs can be used again.
-        boolean useSaved = replica.link().equals(LinkView.Writable.UNLINKED);
+        // A link's truncation sets aside records whose offsets and leader epochs can be used again.
+        boolean useSetAside = replica.link().equals(LinkView.Writable.UNLINKED);
         List<BatchSource> sources = new ArrayList<>();
-        if (useSaved) {
-            sources.add(source("this broker's saved files", Kind.SAVED, this::readUnshared, epoch));
+        if (useSetAside) {
+            sources.add(
+                    source(
+                            "this broker's set-aside files",
+                            Kind.SET_ASIDE,
+                            this::readUnshared,
+                            epoch));
         }
         for (Peer peer : peers) {
             sources.add(
@@ -248,8 +253,8 @@ public final class ReplicaRepair {
                             peer.inSync ? Kind.IN_SYNC : Kind.OUT_OF_SYNC,
                             peer.reader,
                             epoch));
-            if (useSaved) {
-                sources.add(source(peer.nodeId, Kind.SAVED, peer.reader, epoch));
+            if (useSetAside) {
+                sources.add(source(peer.nodeId, Kind.SET_ASIDE, peer.reader, epoch));
             }
         }
         sources.add(
@@ -263,7 +268,8 @@ public final class ReplicaRepair {
                 name,
                 kind,
                 (offset, batchEpoch) ->
-                        reader.read(new Read(leaderEpoch, offset, batchEpoch, kind == Kind.SAVED)));
+                        reader.read(
+                                new Read(leaderEpoch, offset, batchEpoch, kind == Kind.SET_ASIDE)));
     }
 
     private ByteBuffer readUnshared(Read read) throws IOException {
@@ -275,8 +281,8 @@ public final class ReplicaRepair {
         requireSameHistory(read.currentLeaderEpoch);
         LogRepair log = replica.log().repair();
         ByteBuffer batches =
-                read.saved
-                        ? log.readSaved(read.offset, read.batchEpoch, room)
+                read.setAside
+                        ? log.readSetAside(read.offset, read.batchEpoch, room)
                         : log.read(read.offset, room);
         requireSameHistory(read.currentLeaderEpoch);
         return batches;

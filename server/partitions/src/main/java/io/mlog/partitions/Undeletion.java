@@ -126,16 +126,18 @@ public record Undeletion(
         return start;
     }
 
-    /** Saves earlier records that a follower is about to truncate, if they may be committed. */
+    /**
+     * Sets aside earlier records that a follower is about to truncate, if they may be committed.
+     */
     void saveFrom(long offset, PartitionLog log) {
         long from = Math.max(offset, log.logStartOffset());
         if (!missedDeletion || log.latestEpoch() >= leaderEpoch || from >= log.logEndOffset()) {
             return;
         }
         LOG.warn(
-                "{} was undeleted without this replica's records from offset {} on, which may have been committed; they are saved in {}",
+                "{} was undeleted without this replica's records from offset {} on, which may have been committed; they are set aside in {}",
                 log.topicPartition(),
                 from,
-                log.keepCopyFrom(from));
+                log.setAsideFrom(from));
     }
 }

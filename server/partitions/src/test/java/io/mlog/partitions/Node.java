@@ -129,7 +129,7 @@ final class Node implements AutoCloseable {
         try {
             Clock clock = Clock.fixed(time.instant(), ZoneOffset.UTC);
             DataDirectory opened = DataDirectory.open(disk, Path.of("/data"), 0, clock, random);
-            opened.holdSegmentsOf(_ -> holds);
+            opened.keepSegmentsOf(_ -> holds);
             return opened;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -165,7 +165,7 @@ class RebuildingLeaderTest {
                 LogLines lines = LogLines.of(Partition.class)) {
             tier.work();
 
-            assertThat(lines.has("from offset 3 on", "are saved in")).isTrue();
+            assertThat(lines.has("from offset 3 on", "are set aside in")).isTrue();
             assertThat(node.logEnd()).isEqualTo(REMOTE_END);
         }
     }

@@ -77,7 +77,7 @@ public final class DataDirectory implements AutoCloseable {
     private final AtomicBoolean hadOfflineOrCorruptLog = new AtomicBoolean();
     private final AtomicBoolean largeSegments = new AtomicBoolean();
     private final MovedLogs changes = new MovedLogs();
-    private volatile Predicate<TopicId> holds = _ -> false;
+    private volatile Predicate<TopicId> keepsSegments = _ -> false;
     private DirectoryMetadata.Identity identity;
 
     /** Whether this process has created a log without files. Guarded by this. */
@@ -395,8 +395,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Renames the unreadable segment of a log that is not open, and keeps it as a saved file. The
-     * log then opens without those records, and its repair fetches them.
+     * Renames the unreadable segment of a log that is not open, and so sets it aside. The log then
+     * opens without those records, and its repair fetches them.
      */
     public void moveOutUnreadable(OpenedLog.Failed log) throws IOException {
         Path segment = log.unreadable();
@@ -406,13 +406,13 @@ public final class DataDirectory implements AutoCloseable {
                         : SegmentFiles.number(segment, "", SegmentFiles.LOG);
         if (segment != null && base.isPresent()) {
             // The time index stays, as evidence that retention has not deleted the segment.
-            Path saved = context(log.partition()).files(base.getAsLong()).unusedCutFile(store);
-            store.rename(segment, saved);
+            Path aside = context(log.partition()).files(base.getAsLong()).unusedCutFile(store);
+            store.rename(segment, aside);
             store.syncDirectory(log.partition().directory());
             LOGGER.error(
                     "{} cannot be read, so it was renamed to {}; its records are fetched from other replicas",
                     segment,
-                    saved);
+                    aside);
         }
     }
 
@@ -435,15 +435,15 @@ public final class DataDirectory implements AutoCloseable {
                 largeSegments,
                 changes.reporter(partition.topicPartition()),
                 synced,
-                () -> holds.test(topicId));
+                () -> keepsSegments.test(topicId));
     }
 
     /**
      * Sets the topics whose logs keep the segments that are dropped from the start of the log. Call
      * it before any log is opened. The predicate must not block.
      */
-    public void holdSegmentsOf(Predicate<TopicId> topics) {
-        holds = topics;
+    public void keepSegmentsOf(Predicate<TopicId> topics) {
+        keepsSegments = topics;
     }
 
     /** The logs whose start or end offset has changed, or that were deleted. */
@@ -532,7 +532,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * As {@link #deleteLog(PartitionLog)}, but keeps the records that truncations have saved,
+     * As {@link #deleteLog(PartitionLog)}, but keeps the records that truncations have set aside,
      * because no new replica receives them.
      */
     public void deleteReassignedLog(PartitionLog log) throws IOException {

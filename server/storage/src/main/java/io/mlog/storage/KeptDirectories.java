@@ -179,8 +179,8 @@ public final class KeptDirectories {
         return bytes;
     }
 
-    /** Whether the directory has records that a truncation has saved. */
-    public boolean hasSavedRecords(TopicIdPartition partition) throws IOException {
+    /** Whether the directory has records that a truncation has set aside. */
+    public boolean hasSetAsideRecords(TopicIdPartition partition) throws IOException {
         return store.list(path(partition)).stream().anyMatch(SegmentFiles::isCutFile);
     }
 

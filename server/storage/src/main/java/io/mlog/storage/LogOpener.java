@@ -147,10 +147,10 @@ final class LogOpener {
             if (state.truncates() && end < log.logEndOffset()) {
                 if (state.exactEpoch() == KeptState.NOT_EXACT) {
                     LOGGER.warn(
-                            "{} was not in sync when it was deleted; its records from offset {} on may be uncommitted, and are saved in {}",
+                            "{} was not in sync when it was deleted; its records from offset {} on may be uncommitted, and are set aside in {}",
                             log.topicPartition(),
                             end,
-                            log.keepCopyFrom(end));
+                            log.setAsideFrom(end));
                 }
                 log.truncateTo(end);
                 truncated.put(name, log.logEndOffset());

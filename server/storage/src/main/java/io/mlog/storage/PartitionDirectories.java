@@ -351,17 +351,20 @@ public final class PartitionDirectories {
         return renameTo(directory, ".", DELETED);
     }
 
-    /** As {@link #markDeleted}, but sets a directory aside if it has saved records. */
+    /** As {@link #markDeleted}, but sets a directory aside if it has truncation files. */
     Path markReassigned(Path directory) throws IOException {
         if (store.list(directory).stream().noneMatch(SegmentFiles::isCutFile)) {
             return markDeleted(directory);
         }
         Path aside = renameTo(directory, UNKNOWN + ".", "");
-        LOGGER.warn("the truncated records that were saved in {} are now in {}", directory, aside);
+        LOGGER.warn(
+                "the truncated records that were set aside in {} are now in {}", directory, aside);
         return aside;
     }
 
-    /** Deletes a marked directory. One that is set aside keeps its name file and saved records. */
+    /**
+     * Deletes a marked directory. One that is set aside keeps its name file and truncation files.
+     */
     void deleteMarked(Path directory) throws IOException {
         if (directory.toString().endsWith(DELETED)) {
             store.deleteLogDirectory(directory);

@@ -65,7 +65,7 @@ public final class Disk implements AutoCloseable {
     private DataDirectory openDirectory() throws IOException {
         Clock clock = Clock.fixed(Instant.ofEpochMilli(nowMs.get()), ZoneOffset.UTC);
         DataDirectory opened = DataDirectory.open(store, ROOT, 0, clock, random);
-        opened.holdSegmentsOf(id -> holds && id.equals(ORDERS_ID));
+        opened.keepSegmentsOf(id -> holds && id.equals(ORDERS_ID));
         return opened;
     }
 

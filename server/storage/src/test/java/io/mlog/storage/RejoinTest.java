@@ -7,7 +7,7 @@ import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
-import io.mlog.storage.rescue.SetAsideLogs;
+import io.mlog.storage.undelete.SetAsideLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -160,7 +160,7 @@ final class KeptCleanup {
             }
         }
         KeptLog log = kept.describe(id);
-        if (!kept.hasSavedRecords(id)
+        if (!kept.hasSetAsideRecords(id)
                 && (log.startOffset() == log.endOffset()
                         || (replica != null && covers(replica, log, kept.sizeBytes(id))))) {
             kept.delete(List.of(id));

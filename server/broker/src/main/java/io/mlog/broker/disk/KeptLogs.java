@@ -50,7 +50,7 @@ public final class KeptLogs implements Feature {
         broker.timer().every(broker.workers().roundMs(MEASURE_MS), this::measure);
     }
 
-    /** {@link RescuedFiles} offers these logs together with the other kinds. */
+    /** {@link BrokerKeptFiles} offers these logs together with the other kinds. */
     @Override
     public List<Object> services() {
         return List.of();

@@ -54,7 +54,7 @@ public final class LogMaintenance implements Feature {
     private final Thread thread;
     private final RestingLogs resting;
     private final SetAsideData setAside;
-    private final RetentionHolds holds;
+    private final KeptRetention keptRetention;
     private final RetentionGate gate;
     private final LossNotes losses;
     private int partialCheckpoints;
@@ -63,7 +63,8 @@ public final class LogMaintenance implements Feature {
     private boolean closed; // guarded by this
 
     /** Starts the thread, and schedules the flushes of topics with {@code flush=os}. */
-    public LogMaintenance(FeatureContext broker, LogCompaction compactions, RescuedFiles rescued) {
+    public LogMaintenance(
+            FeatureContext broker, LogCompaction compactions, BrokerKeptFiles keptFiles) {
         StorageConfig storage = broker.config().storage();
         this.directory = broker.directory();
         this.disk = new DiskWatch(directory, broker.flushes().writes(), broker.fatal());
@@ -74,9 +75,9 @@ public final class LogMaintenance implements Feature {
                         directory.files(),
                         directory.root(),
                         broker.config().node().nodeId(),
-                        rescued.setAside(),
+                        keptFiles.setAside(),
                         broker.log()::image);
-        this.holds = rescued.holds();
+        this.keptRetention = keptFiles.keptRetention();
         this.gate =
                 new RetentionGate(
                         broker.log()::image,
@@ -109,9 +110,9 @@ public final class LogMaintenance implements Feature {
             }
             if (retention.take(now) || (look && (diskFull || gate.takeRetry()))) {
                 clean();
-                holds.step(true);
+                keptRetention.step(true);
             } else if (look) {
-                holds.step(false);
+                keptRetention.step(false);
             }
             if (compaction.take(now)) {
                 compactor.look();

@@ -189,7 +189,7 @@ public final class Repairs implements Feature, RepairService {
                         read.currentLeaderEpoch(),
                         read.offset(),
                         read.batchEpoch(),
-                        read.saved());
+                        read.setAside());
         try {
             Bytes batches =
                     broker.client()
@@ -272,7 +272,7 @@ public final class Repairs implements Feature, RepairService {
     private static List<OffsetGap> givenUp(Partition replica, RepairResult result) {
         if (!result.accepted().isEmpty()) {
             LOG.error(
-                    "{} has lost {}: an operator has accepted that. The corrupt bytes are saved in {}",
+                    "{} has lost {}: an operator has accepted that. The corrupt bytes are set aside in {}",
                     replica.name(),
                     ReplicaRepair.describe(result.accepted()),
                     replica.log().directory());

@@ -12,7 +12,7 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ReadKeptFiles;
 import io.mlog.services.memory.WorkMemory;
 import io.mlog.services.topics.KeptFiles;
-import io.mlog.storage.rescue.HeldCopy;
+import io.mlog.storage.undelete.KeptRangeCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,12 +29,12 @@ final class RetentionCopies {
     private static final int READ_TIMEOUT_MS = 10_000;
 
     private final FeatureContext broker;
-    private final RetentionHolds holds;
+    private final KeptRetention keptRetention;
     private final Lane lane;
 
-    RetentionCopies(FeatureContext broker, RetentionHolds holds) {
+    RetentionCopies(FeatureContext broker, KeptRetention keptRetention) {
         this.broker = broker;
-        this.holds = holds;
+        this.keptRetention = keptRetention;
         this.lane =
                 Lane.json(
                                 "kept-copy",
@@ -44,7 +44,8 @@ final class RetentionCopies {
 
     KeptFiles.Chunk read(TopicIdPartition partition, long offset, int position) throws IOException {
         try (WorkMemory room = new WorkMemory(broker.memory(), READ_TIMEOUT_MS)) {
-            HeldCopy.Chunk chunk = holds.copyOf(partition).read(offset, position, room);
+            KeptRangeCopy.Chunk chunk =
+                    keptRetention.copyOf(partition).read(offset, position, room);
             return new KeptFiles.Chunk(chunk.batches(), chunk.nextPosition(), chunk.newestMs());
         }
     }
@@ -72,7 +73,8 @@ final class RetentionCopies {
 
     private void copy(TopicId id, ReturnPlan.Copy copy) throws IOException {
         TopicIdPartition target = new TopicIdPartition(id, copy.partition());
-        holds.copyOf(target)
+        keptRetention
+                .copyOf(target)
                 .fill(
                         copy.from(),
                         copy.to(),
@@ -81,10 +83,11 @@ final class RetentionCopies {
                                         copy.source(),
                                         new ReadKeptFiles.Request(
                                                 id, copy.partition(), offset, position)),
-                        change -> holds.change(target, change));
+                        change -> keptRetention.change(target, change));
     }
 
-    private HeldCopy.Chunk fetch(int source, ReadKeptFiles.Request request) throws IOException {
+    private KeptRangeCopy.Chunk fetch(int source, ReadKeptFiles.Request request)
+            throws IOException {
         BrokerImage other = broker.log().image().brokers().get(source);
         if (other == null || other.fenced()) {
             throw new IOException("broker %d is offline".formatted(source));
@@ -95,7 +98,7 @@ final class RetentionCopies {
                             .call(lane, Route.to(other.rpcAddress()), request, READ_TIMEOUT_MS)
                             .join();
             Bytes bytes = response.batches();
-            return new HeldCopy.Chunk(
+            return new KeptRangeCopy.Chunk(
                     ByteBuffer.wrap(bytes.array(), bytes.offset(), bytes.length()).slice(),
                     response.nextPosition(),
                     response.newestMs());

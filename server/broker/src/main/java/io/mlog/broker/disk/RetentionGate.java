@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Delays a shortened retention on leaders until the other brokers have its metadata. A follower
- * takes over its leader's log start offset, and holds the removed segments only if it knows the
+ * takes over its leader's log start offset, and keeps the removed segments only if it knows the
  * retention entry (decision 52). Owned by the housekeeper's thread, which it never blocks.
  */
 final class RetentionGate {

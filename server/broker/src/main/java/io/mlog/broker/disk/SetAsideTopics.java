@@ -11,10 +11,10 @@ import io.mlog.storage.KeptLog;
 import io.mlog.storage.PartitionDirectories;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.PartitionName;
-import io.mlog.storage.rescue.HeldLog;
-import io.mlog.storage.rescue.RescuedRange;
-import io.mlog.storage.rescue.SetAsideLogs;
-import io.mlog.storage.rescue.SetAsideLogs.Origin;
+import io.mlog.storage.undelete.KeptRetentionLog;
+import io.mlog.storage.undelete.SetAsideLogs;
+import io.mlog.storage.undelete.SetAsideLogs.Origin;
+import io.mlog.storage.undelete.UndeletableRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -76,14 +76,15 @@ final class SetAsideTopics {
             throws IOException {
         List<KeptReplica> found = new ArrayList<>();
         for (PartitionName name : orphans(wanted)) {
-            List<RescuedRange> ranges = withOffsets ? orphanRanges(name) : List.of();
+            List<UndeletableRange> ranges = withOffsets ? orphanRanges(name) : List.of();
             add(found, name, Kind.UNKNOWN, ranges, kept.sizeBytes(key(name)));
         }
         for (var each : files(wanted).entrySet()) {
             PartitionName name = each.getKey().name();
             if (!kept.has(key(name))) {
                 Kind kind = each.getKey().truncated() ? Kind.TRUNCATED : Kind.UNKNOWN;
-                List<RescuedRange> ranges = withOffsets ? logs.ranges(each.getValue()) : List.of();
+                List<UndeletableRange> ranges =
+                        withOffsets ? logs.ranges(each.getValue()) : List.of();
                 add(found, name, kind, ranges, logs.sizeBytes(each.getValue()));
             }
         }
@@ -93,7 +94,7 @@ final class SetAsideTopics {
     /** Gives every partition with this ID a kept directory that can be opened as a log. */
     synchronized void prepare(TopicId id) throws IOException {
         for (PartitionName name : orphans(id::equals)) {
-            new HeldLog(directory, name).complete((_, _) -> List.of());
+            new KeptRetentionLog(directory, name).complete((_, _) -> List.of());
         }
         for (var each : files(id::equals).entrySet()) {
             if (!kept.has(key(each.getKey().name()))) {
@@ -154,14 +155,14 @@ final class SetAsideTopics {
         }
     }
 
-    private List<RescuedRange> orphanRanges(PartitionName name) throws IOException {
-        List<RescuedRange> held = new HeldLog(directory, name).ranges(0);
-        if (!held.isEmpty()) {
-            return held;
+    private List<UndeletableRange> orphanRanges(PartitionName name) throws IOException {
+        List<UndeletableRange> ranges = new KeptRetentionLog(directory, name).ranges(0);
+        if (!ranges.isEmpty()) {
+            return ranges;
         }
         KeptLog log = kept.describe(key(name));
         return List.of(
-                new RescuedRange(
+                new UndeletableRange(
                         log.startOffset(),
                         log.endOffset(),
                         log.lastEpoch(),
@@ -199,10 +200,10 @@ final class SetAsideTopics {
             List<KeptReplica> found,
             PartitionName name,
             Kind kind,
-            List<RescuedRange> ranges,
+            List<UndeletableRange> ranges,
             long bytes) {
-        for (RescuedRange range :
-                ranges.isEmpty() ? List.of(RescuedRange.unknown(bytes)) : ranges) {
+        for (UndeletableRange range :
+                ranges.isEmpty() ? List.of(UndeletableRange.unknown(bytes)) : ranges) {
             found.add(
                     new KeptReplica(
                             brokerId,

@@ -111,7 +111,7 @@ class ReconciledPartitionsTest extends OneOfThreeBrokers {
     private Path saveARecord() {
         create("orders", ORDERS_ID, List.of(List.of(1, 2)));
         append(0);
-        return hosted(ORDERS).log().keepCopyFrom(0);
+        return hosted(ORDERS).log().setAsideFrom(0);
     }
 
     @Test

@@ -113,7 +113,7 @@ final class SetAsideTopicsTest extends OneOfThreeBrokers {
         for (int i = 0; i < records; i++) {
             append(epoch);
         }
-        Path file = hosted(ORDERS).log().keepCopyFrom(0);
+        Path file = hosted(ORDERS).log().setAsideFrom(0);
         hosted(ORDERS).log().truncateTo(0);
         return file;
     }

@@ -24,7 +24,7 @@ class IsrProposalSenderTest {
     private static final TopicId ID = new TopicId(1, 2);
 
     private final ManualTimer time = new ManualTimer();
-    private final HeldLog log = new HeldLog();
+    private final KeptRetentionLog log = new KeptRetentionLog();
     private final IsrProposalSender proposals =
             new IsrProposalSender(new IsrMember(1, 10), log, time);
 
@@ -96,7 +96,7 @@ class IsrProposalSenderTest {
     }
 
     /** A metadata log that answers when a test says so. */
-    private static final class HeldLog implements MetadataLog {
+    private static final class KeptRetentionLog implements MetadataLog {
         final List<MetadataCommand> commands = new ArrayList<>();
         final List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
 

@@ -72,7 +72,7 @@ public record KeptReplica(
         RETENTION,
         /** The directory of a topic that the metadata does not know. */
         UNKNOWN,
-        /** Records that a truncation has saved. */
+        /** Records that a truncation has set aside. */
         TRUNCATED
     }
 }

@@ -44,7 +44,7 @@ public final class Deliveries {
 
     private final DeliveryContext context;
     private final LoadedPartitions loaded;
-    private final KeptPartitions kept;
+    private final CachedPartitions kept;
     private boolean ticking;
     private boolean closed;
 
@@ -65,7 +65,7 @@ public final class Deliveries {
                         new DeliveryTotals(),
                         new MissedRecords(broker));
         loaded = new LoadedPartitions(context);
-        kept = new KeptPartitions(context);
+        kept = new CachedPartitions(context);
     }
 
     /** See {@link ShareService#fetch}. */

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The partitions of a share fetch, with a mark on each one that may have records or an error. A
  * partition sets its mark when it wakes its waiters, also between two fetches of a member: see
- * {@link KeptPartitions}. Used by the owner thread.
+ * {@link CachedPartitions}. Used by the owner thread.
  */
 final class FetchPartitions {
     /** More partitions count against the budget while a fetch waits, and while they are kept. */

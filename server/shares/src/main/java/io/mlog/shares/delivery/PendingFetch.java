@@ -36,7 +36,7 @@ final class PendingFetch implements WaitingFetch {
     private static final int MAX_RECORDS = 1 << 20;
 
     private final DeliveryContext context;
-    private final KeptPartitions kept;
+    private final CachedPartitions kept;
     private final ShareFetchCommand command;
     private final Consumer<List<AcquiredRecords>> done;
     private final long deadlineMs;
@@ -61,7 +61,7 @@ final class PendingFetch implements WaitingFetch {
     /** Any thread. */
     PendingFetch(
             DeliveryContext context,
-            KeptPartitions kept,
+            CachedPartitions kept,
             ShareFetchCommand command,
             Consumer<List<AcquiredRecords>> done) {
         this.context = context;
@@ -69,7 +69,7 @@ final class PendingFetch implements WaitingFetch {
         this.done = done;
         this.kept = kept;
         partitions = new FetchPartitions(context);
-        readsAtEnd = !KeptPartitions.reliesOnMarks(command);
+        readsAtEnd = !CachedPartitions.reliesOnMarks(command);
         deadlineMs = context.nowMs() + command.maxWaitMs();
         bytesLeft = command.maxBytes();
         recordsLeft = Math.min(command.maxRecords(), MAX_RECORDS);

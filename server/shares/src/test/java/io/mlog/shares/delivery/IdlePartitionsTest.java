@@ -185,7 +185,7 @@ class IdlePartitionsTest extends DeliveryScene {
     void theMarksOfAMemberThatStopsFetchingAreReleased() {
         assertThat(broker.memory.usedBytes(MemoryKind.WAITING_REQUESTS)).isPositive();
 
-        steps.pass(KeptPartitions.KEEP_MS);
+        steps.pass(CachedPartitions.KEEP_MS);
 
         assertThat(broker.memory.usedBytes(MemoryKind.WAITING_REQUESTS)).isZero();
     }

@@ -18,7 +18,7 @@ public record BatchSource(String name, Kind kind, Reader reader) {
         /** Another replica, which may have diverged. */
         OUT_OF_SYNC,
         /** The files {@code OFFSET-cut-N.log} of a replica, which often have diverged. */
-        SAVED
+        SET_ASIDE
     }
 
     /** Reads from the source. Blocks. */

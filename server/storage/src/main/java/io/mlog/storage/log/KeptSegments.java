@@ -1,70 +1,131 @@
 package io.mlog.storage.log;
 
+import io.mlog.storage.segment.KeptSegment;
 import io.mlog.storage.segment.LeaderEpochs;
+import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The former segments of a log that is being copied again, from its leader or its backup. That
- * source can be corrupt or disappear, so each segment stays as {@code OFFSET-cut-N.log} until its
- * records are back. After a restart of the broker, the remaining files are left to the operator.
- * Any thread.
+ * The segments that leave the start of a log while {@link LogContext#keepsSegments} is true. The
+ * log's writer must not wait for the disk, so it only renames them within the log's directory. They
+ * stay there, also across a restart, until another thread calls {@link #handOver}.
+ *
+ * <p>The offsets and epochs belong to the log's writer. The monitor guards those files.
  */
-final class KeptSegments {
+public final class KeptSegments {
     private static final Logger LOGGER = LoggerFactory.getLogger(KeptSegments.class);
 
-    private record Kept(Path file, long endOffset, int lastEpoch) {}
-
-    private final LogState log;
-    private final JournalLink journal;
-    private final List<Kept> kept = new ArrayList<>(0);
-
-    KeptSegments(LogState log, JournalLink journal) {
-        this.log = log;
-        this.journal = journal;
+    /** Moves or deletes every one of the files. */
+    public interface Receiver {
+        void take(List<Path> files) throws IOException;
     }
 
-    /**
-     * Renames a segment that leaves the log.
-     *
-     * @param epochs the epochs of the log that contained the segment
-     */
-    synchronized void add(Segment segment, LeaderEpochs epochs) throws IOException {
-        Path file = segment.files().unusedCutFile(log.store());
-        segment.files().moveOutOfLog(log.store(), file);
-        log.dropped().addClosing(segment);
-        long end = segment.end().offset();
-        kept.removeIf(earlier -> earlier.file().equals(file));
-        kept.add(new Kept(file, end, epochs.epochAt(end - 1)));
+    private final LogContext context;
+    private final Runnable beforeRemoval;
+    private volatile boolean mayHaveFiles;
+
+    /** The log start offset before segments were kept. */
+    private long startOffset;
+
+    private long excludedEnd;
+
+    /** The epochs before the log start last moved, which removes some of them. */
+    private LeaderEpochs formerEpochs = LeaderEpochs.EMPTY;
+
+    KeptSegments(LogContext context, long startOffset, Runnable beforeRemoval) {
+        this.context = context;
+        this.startOffset = startOffset;
+        this.beforeRemoval = beforeRemoval;
+        this.mayHaveFiles = isActive();
     }
 
-    /** Deletes the files whose records are durable in the log again, or are below its start. */
-    synchronized void deleteReplaced() {
-        kept.removeIf(each ->
-                !log.store().exists(each.file()) || (isReplaced(each) && delete(each.file())));
+    /** Whether segments are kept at present. Any thread. */
+    public boolean isActive() {
+        return context.keepsSegments().getAsBoolean();
     }
 
-    /** Two logs with the same epoch at an offset have the same records up to that offset. */
-    private boolean isReplaced(Kept segment) {
-        long end = segment.endOffset();
-        return end <= log.startOffset()
-                || (end <= journal.durable().offset()
-                        && !log.health().isDamaged()
-                        && log.epochs().epochAt(end - 1) == segment.lastEpoch());
+    /** Keeps no segment that begins below {@code offset}. The log's writer. */
+    public void excludeBelow(long offset) {
+        excludedEnd = Math.max(excludedEnd, offset);
     }
 
-    private boolean delete(Path file) {
+    /** Passes the renamed files, if there may be any, to {@code receiver}. Any thread; blocks. */
+    public synchronized void handOver(Receiver receiver) throws IOException {
+        if (!mayHaveFiles) {
+            return;
+        }
+        mayHaveFiles = false;
         try {
-            log.store().delete(file);
-            return true;
-        } catch (IOException e) {
-            LOGGER.warn("cannot delete {}: {}", file, e.getMessage());
+            List<Path> files =
+                    context.store().list(context.directory()).stream()
+                            .filter(file ->
+                                    KeptSegment.of(file, KeptSegment.IN_LOG_DIRECTORY).isPresent())
+                            .toList();
+            if (!files.isEmpty()) {
+                beforeRemoval.run();
+                receiver.take(files);
+            }
+        } catch (IOException | RuntimeException failure) {
+            mayHaveFiles = true;
+            throw failure;
+        }
+    }
+
+    void startMoves(long offset, LeaderEpochs epochs) {
+        boolean active = isActive();
+        formerEpochs = active ? epochs : LeaderEpochs.EMPTY;
+        if (!active) {
+            startOffset = offset;
+        }
+    }
+
+    void restartAt(long offset) {
+        startOffset = offset;
+        excludedEnd = 0;
+        formerEpochs = LeaderEpochs.EMPTY;
+    }
+
+    /** Renames a segment that is below the log start; returns false if it is not to be kept. */
+    boolean add(Segment segment, LeaderEpochs epochs) throws IOException {
+        long base = segment.baseOffset();
+        long end = segment.end().offset();
+        if (end <= Math.max(base, startOffset) || base < excludedEnd || !isActive()) {
             return false;
+        }
+        int epoch = formerEpochs.epochAt(end - 1);
+        KeptSegment kept =
+                new KeptSegment(
+                        base,
+                        Math.max(base, startOffset),
+                        end,
+                        epoch >= 0 ? epoch : epochs.latest(),
+                        segment.newestMs());
+        segment.files()
+                .moveOutOfLog(
+                        context.store(),
+                        kept.file(context.directory(), KeptSegment.IN_LOG_DIRECTORY));
+        mayHaveFiles = true;
+        return true;
+    }
+
+    /** Deletes the renamed files once segments are no longer kept. Any thread; blocks. */
+    void deleteAbandoned() {
+        if (!mayHaveFiles || isActive()) {
+            return;
+        }
+        try {
+            handOver(files -> {
+                for (Path file : files) {
+                    context.store().delete(file);
+                }
+            });
+        } catch (IOException e) {
+            LOGGER.warn("cannot delete segments in {}: {}", context.directory(), e.getMessage());
         }
     }
 }

@@ -23,7 +23,7 @@ public final class LogLifecycle {
     private final LogState log;
     private final LogFlush flush;
     private final JournalLink journal;
-    private final KeptSegments kept;
+    private final SetAsideSegments setAside;
     private final ProducerState producers;
     private final ProducerSnapshots snapshots;
     private volatile long durableLogStartOffset;
@@ -32,13 +32,13 @@ public final class LogLifecycle {
             LogState log,
             LogFlush flush,
             JournalLink journal,
-            KeptSegments kept,
+            SetAsideSegments setAside,
             ProducerState producers,
             ProducerSnapshots snapshots) {
         this.log = log;
         this.flush = flush;
         this.journal = journal;
-        this.kept = kept;
+        this.setAside = setAside;
         this.producers = producers;
         this.snapshots = snapshots;
         this.durableLogStartOffset = log.startOffset();
@@ -161,8 +161,8 @@ public final class LogLifecycle {
     /** See {@link PartitionLog#reapDeleted}. */
     void reapDeleted() {
         log.dropped().reapGradually();
-        log.held().deleteAbandoned();
-        kept.deleteReplaced();
+        log.kept().deleteAbandoned();
+        setAside.deleteReplaced();
     }
 
     private void shutDown(ErrorCode code, String message) {

@@ -53,7 +53,7 @@ public final class LogRepair {
     private final LogReader reader;
     private final LogFlush flush;
     private final LogCompactor compactor;
-    private final SavedBatches saved;
+    private final SetAsideBatches setAside;
     private final AtomicLong replacements = new AtomicLong();
 
     /**
@@ -73,7 +73,7 @@ public final class LogRepair {
         this.reader = reader;
         this.flush = flush;
         this.compactor = compactor;
-        this.saved = new SavedBatches(log);
+        this.setAside = new SetAsideBatches(log);
     }
 
     /**
@@ -238,7 +238,7 @@ public final class LogRepair {
             }
             log.health().check();
             if (keepCorrupt) {
-                next.saveCorruptBytes(new KeptCopy(log.context(), reader));
+                next.setAsideCorruptBytes(new SetAsideCopy(log.context(), reader));
             }
             Segment[] before = log.segments().list();
             // A disk may return the bytes later that it cannot read now.
@@ -257,10 +257,10 @@ public final class LogRepair {
         }
     }
 
-    /** Saves corrupt bytes from outside this log durably, as {@code OFFSET-cut-N.log}. */
-    public void saveCorrupt(StoreFile source, Run hole) throws IOException {
+    /** Durably sets aside corrupt bytes from outside this log, as {@code OFFSET-cut-N.log}. */
+    public void setAsideCorrupt(StoreFile source, Run hole) throws IOException {
         log.health().check();
-        new KeptCopy(log.context(), reader).saveCorrupt(source, hole);
+        new SetAsideCopy(log.context(), reader).setAsideCorrupt(source, hole);
     }
 
     ByteBuffer read(long offset) throws IOException {
@@ -328,9 +328,9 @@ public final class LogRepair {
     }
 
     /** Reads the files {@code OFFSET-cut-N.log} as {@link BatchSource.Reader#read} describes. */
-    public ByteBuffer readSaved(long offset, int leaderEpoch, Room room) throws IOException {
+    public ByteBuffer readSetAside(long offset, int leaderEpoch, Room room) throws IOException {
         log.health().check();
-        return saved.read(offset, leaderEpoch, room);
+        return setAside.read(offset, leaderEpoch, room);
     }
 
     /** The batches from {@code offset} on in the first run that ends after it, checked again. */

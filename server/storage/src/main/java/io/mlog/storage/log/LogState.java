@@ -26,7 +26,7 @@ final class LogState {
     private final LogHealth health;
     private final LogSegments segments;
     private final DroppedSegments dropped;
-    private final HeldSegments held;
+    private final KeptSegments kept;
     private final SegmentSearch search;
     private final FirstSegmentMark mark;
     private volatile LeaderEpochs epochs;
@@ -45,7 +45,7 @@ final class LogState {
         this.mark = mark;
         Runnable moveMark = () -> mark.move(this::firstBaseOffset);
         this.dropped = new DroppedSegments(context, moveMark);
-        this.held = new HeldSegments(context, startOffset, moveMark);
+        this.kept = new KeptSegments(context, startOffset, moveMark);
         this.search = new SegmentSearch(context.buffers());
         this.epochs = epochs;
         this.startOffset = startOffset;
@@ -136,8 +136,8 @@ final class LogState {
         return dropped;
     }
 
-    HeldSegments held() {
-        return held;
+    KeptSegments kept() {
+        return kept;
     }
 
     SegmentSearch search() {
@@ -179,7 +179,7 @@ final class LogState {
 
     /** Makes records below {@code offset} unreadable. */
     void startAt(long offset) {
-        held.startMoves(offset, epochs);
+        kept.startMoves(offset, epochs);
         startOffset = offset;
         epochs = epochs.startingAt(offset);
         moved();
@@ -192,7 +192,7 @@ final class LogState {
 
     /** Empties the log; the next record will have {@code offset}. */
     void restartAt(long offset) {
-        held.restartAt(offset);
+        kept.restartAt(offset);
         startOffset = offset;
         epochs = LeaderEpochs.EMPTY;
     }

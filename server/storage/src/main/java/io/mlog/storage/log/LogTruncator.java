@@ -24,19 +24,19 @@ final class LogTruncator {
     private final LogFlush flush;
     private final JournalLink journal;
     private final LogCompactor compactor;
-    private final KeptSegments keptSegments;
+    private final SetAsideSegments setAside;
 
     LogTruncator(
             LogState log,
             LogFlush flush,
             JournalLink journal,
             LogCompactor compactor,
-            KeptSegments keptSegments) {
+            SetAsideSegments setAside) {
         this.journal = journal;
         this.log = log;
         this.flush = flush;
         this.compactor = compactor;
-        this.keptSegments = keptSegments;
+        this.setAside = setAside;
     }
 
     /** Truncates the log to {@code offset}, which is below its end. Blocks. */
@@ -53,7 +53,7 @@ final class LogTruncator {
     /**
      * Removes all records. Blocks.
      *
-     * @param keep whether an intact log also leaves {@link KeptSegments}
+     * @param keep whether an intact log also leaves {@link SetAsideSegments}
      */
     void restartAt(long offset, boolean keep) throws IOException {
         exclusively(() -> restart(offset, keep));
@@ -124,7 +124,7 @@ final class LogTruncator {
         log.segments().removeFirst(count);
         for (int i = 0; i < count; i++) {
             try {
-                if (log.held().add(list[i], log.epochs())) {
+                if (log.kept().add(list[i], log.epochs())) {
                     log.dropped().addClosing(list[i]);
                 } else {
                     log.dropped().add(list[i]);
@@ -223,14 +223,14 @@ final class LogTruncator {
         flush.markDirectoryDirty();
     }
 
-    /** Drops the segments from index {@code first}, or moves them to {@link KeptSegments}. */
+    /** Drops the segments from index {@code first}, or moves them to {@link SetAsideSegments}. */
     private void dropForRestart(
             Segment[] list, int first, long offset, LeaderEpochs epochs, boolean keep)
             throws IOException {
         for (int i = list.length - 1; i >= first; i--) {
             BatchBoundary end = list[i].end();
             if ((keep || log.health().isDamaged()) && end.position() > 0 && end.offset() > offset) {
-                keptSegments.add(list[i], epochs);
+                setAside.add(list[i], epochs);
             } else {
                 log.dropped().add(list[i]);
             }

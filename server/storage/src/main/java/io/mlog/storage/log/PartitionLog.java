@@ -90,14 +90,14 @@ public final class PartitionLog {
         this.flush = new LogFlush(log, snapshots, flushed, recovered.savedEpochs());
         this.journal = new JournalLink(log, flush, shared);
         flush.compareWithEntries(journal::entriesEndBefore);
-        KeptSegments kept = new KeptSegments(log, journal);
-        this.lifecycle = new LogLifecycle(log, flush, journal, kept, producers, snapshots);
+        SetAsideSegments setAside = new SetAsideSegments(log, journal);
+        this.lifecycle = new LogLifecycle(log, flush, journal, setAside, producers, snapshots);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
         this.scrubber = new LogScrubber(log, reader, flush, lifecycle::persistIndexes);
         this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
-        this.truncator = new LogTruncator(log, flush, journal, compactor, kept);
+        this.truncator = new LogTruncator(log, flush, journal, compactor, setAside);
         this.retention = new Retention(log, appender, truncator);
         this.producerBase = new ProducerBase(log, flush, producers, snapshots);
         recovered.report().damages().forEach(log.health()::damaged);
@@ -197,12 +197,12 @@ public final class PartitionLog {
 
     /**
      * Rolls the active segment before the log start offset advances to {@code offset}, if the
-     * segment's first records are to be {@link #held}. Otherwise they would not be held until the
+     * segment's first records are to be {@link #kept}. Otherwise they would not be kept until the
      * segment is full.
      */
-    public void rollForHold(long offset) {
+    public void rollToKeep(long offset) {
         if (offset > Math.max(logStartOffset(), log.segments().active().baseOffset())
-                && log.held().isActive()) {
+                && log.kept().isActive()) {
             try {
                 roll();
             } catch (MlogException failure) {
@@ -233,7 +233,7 @@ public final class PartitionLog {
     /**
      * Removes all records. Afterwards the log is empty, starts and ends at {@code offset}, and
      * everything below that offset counts as durable. The segments of a corrupt log remain as
-     * {@link KeptSegments}. Blocks as {@link #truncateTo} does.
+     * {@link SetAsideSegments}. Blocks as {@link #truncateTo} does.
      */
     public void restartAt(long offset) {
         restartAt(offset, false);
@@ -304,10 +304,10 @@ public final class PartitionLog {
      * @return the file
      * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR; no file remains then
      */
-    public Path keepCopyFrom(long offset) {
+    public Path setAsideFrom(long offset) {
         log.health().check();
         try {
-            KeptCopy copy = new KeptCopy(log.context(), reader);
+            SetAsideCopy copy = new SetAsideCopy(log.context(), reader);
             return DescriptorWait.call(
                     () -> copy.make(Math.max(offset, logStartOffset()), logEndOffset()));
         } catch (NoSpaceException e) {
@@ -323,12 +323,12 @@ public final class PartitionLog {
     }
 
     /**
-     * As {@link #keepCopyFrom}, for records in the remote store. Any thread may call it. A failure
+     * As {@link #setAsideFrom}, for records in the remote store. Any thread may call it. A failure
      * leaves the log online.
      */
     public Path keepCopyOf(long offset, Download download) throws IOException {
         log.health().check();
-        return new KeptCopy(log.context(), reader).make(offset, download);
+        return new SetAsideCopy(log.context(), reader).make(offset, download);
     }
 
     /**
@@ -697,8 +697,8 @@ public final class PartitionLog {
     // ---- maintenance
 
     /**
-     * Unlinks the dropped segments that no reader holds, and the {@link KeptSegments} whose records
-     * are in the log again. May pause for some seconds while it frees large files.
+     * Unlinks the dropped segments that no reader holds, and the {@link SetAsideSegments} whose
+     * records are in the log again. May pause for some seconds while it frees large files.
      */
     public void reapDeleted() {
         lifecycle.reapDeleted();
@@ -708,8 +708,8 @@ public final class PartitionLog {
      * The segments that were dropped from this log, but are kept while a reduction of the retention
      * can be undone.
      */
-    public HeldSegments held() {
-        return log.held();
+    public KeptSegments kept() {
+        return log.kept();
     }
 
     /**

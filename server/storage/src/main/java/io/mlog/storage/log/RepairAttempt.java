@@ -124,44 +124,44 @@ final class RepairAttempt {
     }
 
     /**
-     * Omits saved files that differ from an intact batch next to a hole. A link's source can have
-     * used the same offsets and leader epochs twice.
+     * Omits set-aside files that differ from an intact batch next to a hole. A link's source can
+     * have used the same offsets and leader epochs twice.
      */
     private List<BatchSource> agreeing(SurveyedSegment own) {
         return sources.stream()
                 .map(source ->
-                        source.kind() != Kind.SAVED
+                        source.kind() != Kind.SET_ASIDE
                                 ? source
                                 : new BatchSource(
                                         source.name(),
-                                        Kind.SAVED,
+                                        Kind.SET_ASIDE,
                                         (offset, epoch) ->
                                                 readIfAgreeing(source, own, offset, epoch)))
                 .toList();
     }
 
     private ByteBuffer readIfAgreeing(
-            BatchSource saved, SurveyedSegment own, long offset, int epoch) throws IOException {
-        ByteBuffer batches = saved.reader().read(offset, epoch);
+            BatchSource setAside, SurveyedSegment own, long offset, int epoch) throws IOException {
+        ByteBuffer batches = setAside.reader().read(offset, epoch);
         for (Run hole : own.holes(copies.startOffset())) {
             long from = hole.from().offset();
             long to = hole.to().offset();
             if (batches.hasRemaining()
                     && from <= offset
                     && offset < to
-                    && (differs(saved, from - 1) || differs(saved, to))) {
+                    && (differs(setAside, from - 1) || differs(setAside, to))) {
                 return ByteBuffer.allocate(0);
             }
         }
         return batches;
     }
 
-    private boolean differs(BatchSource saved, long offset) throws IOException {
+    private boolean differs(BatchSource setAside, long offset) throws IOException {
         if (offset < copies.startOffset()) {
             return false;
         }
         ByteBuffer own = repair.read(offset);
-        ByteBuffer other = saved.reader().read(offset, copies.epochs().epochAt(offset)).slice();
+        ByteBuffer other = setAside.reader().read(offset, copies.epochs().epochAt(offset)).slice();
         return own.hasRemaining()
                 && other.limit() >= BatchHeader.SIZE
                 && BatchHeader.baseOffset(own, 0) <= offset
@@ -247,7 +247,7 @@ final class RepairAttempt {
                 all.stream().filter(each -> each.segment().baseOffset() < end).toList();
         long base = old.getFirst().segment().baseOffset();
         for (BatchSource source : sources) {
-            if (source.kind() == Kind.SAVED) {
+            if (source.kind() == Kind.SET_ASIDE) {
                 continue; // The files are from different times.
             }
             Trial trial = new Trial();

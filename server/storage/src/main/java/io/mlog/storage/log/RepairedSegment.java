@@ -122,11 +122,11 @@ final class RepairedSegment implements Copies.Sink, AutoCloseable {
         return filledWithGap;
     }
 
-    /** Saves the corrupt bytes of the old segments durably, as {@code OFFSET-cut-N.log}. */
-    void saveCorruptBytes(KeptCopy copy) throws IOException {
+    /** Durably sets aside the corrupt bytes of the old segments, as {@code OFFSET-cut-N.log}. */
+    void setAsideCorruptBytes(SetAsideCopy copy) throws IOException {
         for (SurveyedSegment each : old) {
             for (Run hole : each.holes(copies.startOffset())) {
-                copy.saveCorrupt(each.segment().file(), hole);
+                copy.setAsideCorrupt(each.segment().file(), hole);
             }
         }
     }

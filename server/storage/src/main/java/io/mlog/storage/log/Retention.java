@@ -51,7 +51,7 @@ final class Retention {
             logDeletion(limits, count, nowMs, uptimeMs);
             long start = log.segments().list()[count].baseOffset();
             if (limits.local()) {
-                log.held().excludeBelow(start); // The remote store still has these records.
+                log.kept().excludeBelow(start); // The remote store still has these records.
             }
             log.startAt(start);
         }

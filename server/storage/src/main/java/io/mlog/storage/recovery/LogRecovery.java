@@ -11,7 +11,7 @@ import io.mlog.storage.file.UnreadableFileException;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
-import io.mlog.storage.segment.HeldSegment;
+import io.mlog.storage.segment.KeptSegment;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
@@ -220,10 +220,11 @@ public final class LogRecovery {
                 continue;
             }
             listing.advanceMark(whollyBelow ? found.get(i + 1).baseOffset() : start);
-            if (whollyBelow && context.holds().getAsBoolean()) {
-                HeldSegment held = HeldSegment.read(context.store(), each);
+            if (whollyBelow && context.keepsSegments().getAsBoolean()) {
+                KeptSegment segment = KeptSegment.read(context.store(), each);
                 each.moveOutOfLog(
-                        context.store(), held.file(context.directory(), HeldSegment.WAITING));
+                        context.store(),
+                        segment.file(context.directory(), KeptSegment.IN_LOG_DIRECTORY));
             } else {
                 context.store().delete(each.renameAway(context.store()));
             }

@@ -1,7 +1,7 @@
 package io.mlog.storage.recovery;
 
 import io.mlog.storage.file.CheckedFile;
-import io.mlog.storage.segment.HeldSegment;
+import io.mlog.storage.segment.KeptSegment;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -111,8 +111,8 @@ final class SegmentListing {
     private boolean isLeftOver(Path file, Set<String> stems) {
         String name = file.toString();
         if (name.endsWith(CheckedFile.TEMPORARY) || name.endsWith(SegmentFiles.DROPPED)) {
-            return HeldSegment.of(file, HeldSegment.WAITING).isEmpty()
-                    || !context.holds().getAsBoolean();
+            return KeptSegment.of(file, KeptSegment.IN_LOG_DIRECTORY).isEmpty()
+                    || !context.keepsSegments().getAsBoolean();
         }
         return isWithoutLog(file, SegmentFiles.INDEX, stems)
                 || isWithoutLog(file, SegmentFiles.TIME_INDEX, stems)

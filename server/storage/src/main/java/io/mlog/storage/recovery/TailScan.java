@@ -240,9 +240,9 @@ final class TailScan {
 
     private void saveTail(StoreFile file, int from, int to) throws IOException {
         Path path = context.files(expected).unusedCutFile(context.store());
-        try (StoreFile saved = context.store().open(path, FileStore.Open.CREATE)) {
-            copy(file, from, to, saved, 0);
-            saved.force();
+        try (StoreFile aside = context.store().open(path, FileStore.Open.CREATE)) {
+            copy(file, from, to, aside, 0);
+            aside.force();
         } catch (IOException failure) {
             context.store().delete(path);
             throw failure;

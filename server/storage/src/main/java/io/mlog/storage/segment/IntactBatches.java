@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
  * <p>After corruption, the search tries every position. The checksum does not cover a base offset,
  * and a record's value can look like a batch. A batch after corruption therefore counts only if an
  * adjacent batch or the end of the file confirms its offset, and no later batch contradicts it. A
- * saved file has no known end offset, so the corrupt batch's header must confirm its last batch.
+ * set-aside file has no known end offset, so the corrupt batch's header must confirm its last
+ * batch.
  *
  * @param runs in offset order, each of at most {@value #RUN_BYTES} bytes or one batch
  * @param compactedEnd the offset after the last batch from which records were removed; 0 if none
@@ -57,8 +58,8 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
         return new Search(file, end, LeaderEpochs.EMPTY).run(first, first.offset());
     }
 
-    /** Reads a file of saved batches, whose first batch may begin below the offset in its name. */
-    public static IntactBatches ofSaved(StoreFile file, long namedOffset) throws IOException {
+    /** Reads a set-aside file, whose first batch may begin below the offset in its name. */
+    public static IntactBatches ofSetAside(StoreFile file, long namedOffset) throws IOException {
         var end = new BatchBoundary(UNKNOWN_END, (int) Math.min(file.size(), Integer.MAX_VALUE));
         return new Search(file, end, LeaderEpochs.EMPTY).run(new BatchBoundary(namedOffset, 0), 0);
     }

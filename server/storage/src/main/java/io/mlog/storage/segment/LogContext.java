@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param largeSegments true while logs must ignore segment limits below the defaults
  * @param moved to be run after the start or end of the log has moved
  * @param synced must be withdrawn while files are changed in other ways than by appending
- * @param holds whether segments that leave the log's start are held instead of deleted; must not
- *     block
+ * @param keepsSegments whether segments that leave the log's start are kept instead of deleted;
+ *     must not block
  */
 public record LogContext(
         FileStore store,
@@ -37,7 +37,7 @@ public record LogContext(
         AtomicBoolean largeSegments,
         Runnable moved,
         SyncedMark synced,
-        BooleanSupplier holds) {
+        BooleanSupplier keepsSegments) {
     /** Writes the present recovery points of all logs, durably. */
     @FunctionalInterface
     public interface RecoveryPointWriter {

@@ -259,7 +259,7 @@ final class RepairTest {
     @Test
     void aSavedFileIsASource() throws IOException {
         try (Disk disk = filled()) {
-            disk.log.keepCopyFrom(10);
+            disk.log.setAsideFrom(10);
             zero(disk, 12);
 
             repair(disk, REPORT, saved(disk));
@@ -271,7 +271,7 @@ final class RepairTest {
     @Test
     void aSavedFileWithOtherRecordsInTheSameEpochsIsNoSource() throws IOException {
         try (Disk disk = filled()) {
-            disk.log.keepCopyFrom(10);
+            disk.log.setAsideFrom(10);
             disk.log.truncateTo(10);
             for (int i = 0; i < 5; i++) {
                 disk.append(1, "copied again");

@@ -36,8 +36,8 @@ final class Repairing {
     static BatchSource saved(Disk disk) {
         return new BatchSource(
                 "saved",
-                Kind.SAVED,
-                (offset, epoch) -> disk.log.repair().readSaved(offset, epoch, Room.UNSHARED));
+                Kind.SET_ASIDE,
+                (offset, epoch) -> disk.log.repair().readSetAside(offset, epoch, Room.UNSHARED));
     }
 
     static RepairResult repair(Disk disk, Loss loss, BatchSource... sources) {

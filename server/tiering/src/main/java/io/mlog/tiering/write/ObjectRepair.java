@@ -96,7 +96,7 @@ public final class ObjectRepair {
         }
         if (!missing.isEmpty()) {
             for (Run hole : holes) {
-                request.local().saveCorrupt(staged.file(), hole);
+                request.local().setAsideCorrupt(staged.file(), hole);
             }
         }
         return result(List.of(), upload(staged));
@@ -156,7 +156,7 @@ public final class ObjectRepair {
     /** The source's batches, of which the first is intact and ends after the offset; or none. */
     private ByteBuffer read(BatchSource source, long offset, int epoch) {
         if (source.kind() != Kind.STORE
-                && (epoch >= 0 || source.kind() != Kind.SAVED)
+                && (epoch >= 0 || source.kind() != Kind.SET_ASIDE)
                 && !doubts.containsKey(source.name())) {
             try {
                 ByteBuffer batches = source.reader().read(offset, epoch).slice();

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "recopy",
         description = {
             "Truncate the stopped partitions of a link, and copy them again.",
-            "Each replica first saves the records that the source may lack in *-cut-*.log files. The command shows the partitions and asks for confirmation."
+            "Each replica first sets aside the records that the source may lack in *-cut-*.log files. The command shows the partitions and asks for confirmation."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",

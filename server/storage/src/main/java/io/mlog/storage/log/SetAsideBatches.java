@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads the files {@code OFFSET-cut-N.log} of a log for a repair. Guarded by its monitor. */
-final class SavedBatches {
+final class SetAsideBatches {
     private record Known(long sizeBytes, long modifiedMs, IntactBatches intact) {}
 
     private final LogState log;
     private final Map<Path, Known> known = new HashMap<>();
 
-    SavedBatches(LogState log) {
+    SetAsideBatches(LogState log) {
         this.log = log;
     }
 
@@ -56,7 +56,7 @@ final class SavedBatches {
         if (before != null && before.sizeBytes == size && before.modifiedMs == modifiedMs) {
             return before.intact;
         }
-        IntactBatches intact = IntactBatches.ofSaved(file, SegmentFiles.cutOffset(path));
+        IntactBatches intact = IntactBatches.ofSetAside(file, SegmentFiles.cutOffset(path));
         known.put(path, new Known(size, modifiedMs, intact));
         return intact;
     }

@@ -11,7 +11,7 @@ import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.log.PartitionLog;
-import io.mlog.storage.segment.HeldSegment;
+import io.mlog.storage.segment.KeptSegment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,14 +19,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The segments that a shortened retention has removed, on a broker with a troubled disk. */
-final class RetentionHoldsTest extends OneOfThreeBrokers {
-    private RetentionHolds holds;
+final class KeptRetentionTest extends OneOfThreeBrokers {
+    private KeptRetention holds;
     private PartitionLog log;
 
     /** Leaves the offsets 0 to 4 in a segment that waits for its move. */
     @BeforeEach
     void shortenRetention() {
-        holds = new RetentionHolds(1, directory, hosted, metadata::image, () -> 0);
+        holds = new KeptRetention(1, directory, hosted, metadata::image, () -> 0);
         create("orders", ORDERS_ID, List.of(List.of(1, 2)));
         for (int i = 0; i < 5; i++) {
             append(0);
@@ -47,7 +47,7 @@ final class RetentionHoldsTest extends OneOfThreeBrokers {
 
     private List<Path> waiting() throws IOException {
         return disk.list(log.directory()).stream()
-                .filter(file -> HeldSegment.of(file, HeldSegment.WAITING).isPresent())
+                .filter(file -> KeptSegment.of(file, KeptSegment.IN_LOG_DIRECTORY).isPresent())
                 .toList();
     }
 
@@ -100,7 +100,7 @@ final class RetentionHoldsTest extends OneOfThreeBrokers {
 
     @Test
     void aSegmentWhoseMoveKeepsFailingWaitsOnlyUntilTheDiskIsFull() throws IOException {
-        disk.faults().failForces(file -> file.toString().endsWith(HeldSegment.WAITING));
+        disk.faults().failForces(file -> file.toString().endsWith(KeptSegment.IN_LOG_DIRECTORY));
         holds.step(true);
         assertThat(waiting()).hasSize(1);
 

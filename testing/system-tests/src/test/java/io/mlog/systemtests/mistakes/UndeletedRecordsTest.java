@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Local records come back after a wrong retention, and after a broker has set them aside. */
 @Timeout(200)
-class RescuedRecordsTest {
+class UndeletedRecordsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 

@@ -16,9 +16,9 @@ import io.mlog.partitions.Partition;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
-import io.mlog.storage.rescue.HeldCopy;
-import io.mlog.storage.rescue.HeldLog;
-import io.mlog.storage.rescue.RescuedRange;
+import io.mlog.storage.undelete.KeptRangeCopy;
+import io.mlog.storage.undelete.KeptRetentionLog;
+import io.mlog.storage.undelete.UndeletableRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,14 +37,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the segments that a shortened retention removes from this broker's logs, in the kept
- * directories of the retention entries. The logs use the newest metadata to decide whether to hold
+ * directories of the retention entries. The logs use the newest metadata to decide whether to keep
  * a segment. That is never older than their configs, so no segment is deleted between the two
  * changes.
  *
  * <p>Any thread that may block. The lock orders the changes of the directories.
  */
-public final class RetentionHolds {
-    private static final Logger LOG = LoggerFactory.getLogger(RetentionHolds.class);
+public final class KeptRetention {
+    private static final Logger LOG = LoggerFactory.getLogger(KeptRetention.class);
 
     private final int brokerId;
     private final DataDirectory directory;
@@ -65,7 +65,7 @@ public final class RetentionHolds {
     private String lastFailure = ""; // guarded by the lock
 
     /** Must be created before any log is opened. */
-    public RetentionHolds(FeatureContext broker) {
+    public KeptRetention(FeatureContext broker) {
         this(
                 broker.self().brokerId(),
                 broker.directory(),
@@ -74,7 +74,7 @@ public final class RetentionHolds {
                 () -> broker.clock().limit(broker.clock().millis()));
     }
 
-    RetentionHolds(
+    KeptRetention(
             int brokerId,
             DataDirectory directory,
             HostedPartitions hosted,
@@ -85,11 +85,11 @@ public final class RetentionHolds {
         this.hosted = hosted;
         this.metadata = metadata;
         this.deletionMs = deletionMs;
-        directory.holdSegmentsOf(id -> holds(metadata.get(), id));
+        directory.keepSegmentsOf(id -> keepsSegments(metadata.get(), id));
     }
 
     /** A linked copy applies no retention. It loses only what its source has deleted. */
-    private static boolean holds(MetadataImage image, TopicId topic) {
+    private static boolean keepsSegments(MetadataImage image, TopicId topic) {
         return image.kept().retentionOf(topic).isPresent()
                 && !image.links().view(topic, 0).isCopy();
     }
@@ -146,9 +146,10 @@ public final class RetentionHolds {
             if (ids.contains(each.topicId())
                     && entry != null
                     && entry.cause() instanceof KeptTopic.Retention retention) {
-                HeldLog log = log(entry, each.partition());
+                KeptRetentionLog log = log(entry, each.partition());
                 long floor = retention.floor(each.partition());
-                for (RescuedRange range : directory.kept().exclusively(() -> log.ranges(floor))) {
+                for (UndeletableRange range :
+                        directory.kept().exclusively(() -> log.ranges(floor))) {
                     found.add(
                             replica(
                                     entry,
@@ -209,7 +210,7 @@ public final class RetentionHolds {
     }
 
     private void prepare(KeptTopic entry, TopicIdPartition target) throws IOException {
-        HeldLog log = log(entry, target.partition());
+        KeptRetentionLog log = log(entry, target.partition());
         long first =
                 ReturnPlan.firstUsable(
                         log.ranges(0).stream()
@@ -218,7 +219,7 @@ public final class RetentionHolds {
                         entry.remote().getOrDefault(target.partition(), RemoteLog.NONE));
         directory.kept().update(target, state -> state.startingAt(first));
         Partition live = live(entry, target.partition());
-        HeldLog.Outcomes outcomes =
+        KeptRetentionLog.Outcomes outcomes =
                 (producers, offset) ->
                         live == null
                                 ? List.of()
@@ -228,12 +229,12 @@ public final class RetentionHolds {
         }
     }
 
-    HeldCopy copyOf(TopicIdPartition target) throws IOException {
-        return new HeldCopy(directory, log(retention(target), target.partition()));
+    KeptRangeCopy copyOf(TopicIdPartition target) throws IOException {
+        return new KeptRangeCopy(directory, log(retention(target), target.partition()));
     }
 
     /** Runs a step of a copy, unless the entry was undeleted or discarded meanwhile. */
-    void change(TopicIdPartition target, HeldCopy.Change change) throws IOException {
+    void change(TopicIdPartition target, KeptRangeCopy.Change change) throws IOException {
         lock.lock();
         try {
             directory
@@ -269,14 +270,14 @@ public final class RetentionHolds {
             Partition live = live(entry, i);
             if (live != null) {
                 TopicIdPartition target = new TopicIdPartition(entry.id(), i);
-                live.log().held().handOver(waiting -> settle(target, waiting));
+                live.log().kept().handOver(arriving -> settle(target, arriving));
             }
         }
     }
 
     /** The entry is read again under the monitor, which an undeletion and a discard also take. */
-    private void settle(TopicIdPartition target, List<Path> waiting) throws IOException {
-        if (!waiting.isEmpty()) {
+    private void settle(TopicIdPartition target, List<Path> arriving) throws IOException {
+        if (!arriving.isEmpty()) {
             complete.remove(target);
         }
         try {
@@ -287,28 +288,29 @@ public final class RetentionHolds {
                         if (entry != null && entry.cause() instanceof KeptTopic.Retention cause) {
                             int index = target.partition();
                             log(entry, index)
-                                    .collect(waiting, limits(cause, index, live(entry, index)));
+                                    .collect(arriving, limits(cause, index, live(entry, index)));
                         }
                         return target;
                     });
         } catch (IOException failure) {
             boolean full = failure instanceof NoSpaceException || directory.diskSpace().full();
-            // Without waiting segments, what has failed is the removal of erased records.
-            if (!full || waiting.isEmpty()) {
+            // Without new segments, what has failed is the removal of erased records.
+            if (!full || arriving.isEmpty()) {
                 throw failure;
             }
             LOG.warn(
                     "the disk is full, so these segments cannot be kept for an undeletion: {}",
-                    waiting);
+                    arriving);
         }
-        for (Path file : waiting) {
+        for (Path file : arriving) {
             directory.files().delete(file);
         }
     }
 
-    private HeldLog.Limits limits(KeptTopic.Retention cause, int index, @Nullable Partition live) {
+    private KeptRetentionLog.Limits limits(
+            KeptTopic.Retention cause, int index, @Nullable Partition live) {
         RetentionPolicy former = cause.former();
-        return new HeldLog.Limits(
+        return new KeptRetentionLog.Limits(
                 cause.floor(index),
                 former.ms() < 0 ? Long.MIN_VALUE : deletionMs.getAsLong() - former.ms(),
                 former.bytes() < 0
@@ -323,8 +325,8 @@ public final class RetentionHolds {
         return partition != null && partition.topicId().equals(entry.source()) ? partition : null;
     }
 
-    private HeldLog log(KeptTopic entry, int index) {
-        return new HeldLog(
+    private KeptRetentionLog log(KeptTopic entry, int index) {
+        return new KeptRetentionLog(
                 directory, new PartitionName(new TopicPartition(entry.name(), index), entry.id()));
     }
 }

@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -8,7 +8,7 @@ import io.mlog.records.MarkerBatch;
 import io.mlog.storage.Disk;
 import io.mlog.storage.log.RetentionLimits;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
-import io.mlog.storage.rescue.HeldLog.Limits;
+import io.mlog.storage.undelete.KeptRetentionLog.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Segments that a shortened retention removes come back as another log. */
-final class HeldLogTest {
+final class KeptRetentionLogTest {
     private static final Limits ALL = new Limits(0, Long.MIN_VALUE, Long.MAX_VALUE);
 
     private Disk disk = holding();
 
-    HeldLogTest() throws IOException {}
+    KeptRetentionLogTest() throws IOException {}
 
     private static Disk holding() throws IOException {
         Disk disk = Disk.small();
@@ -245,13 +245,13 @@ final class HeldLogTest {
         disk.log.reapDeleted();
     }
 
-    private HeldLog held() {
-        return new HeldLog(disk.directory, Returned.NAME);
+    private KeptRetentionLog held() {
+        return new KeptRetentionLog(disk.directory, Returned.NAME);
     }
 
     private void collect(Limits limits) throws IOException {
         disk.log
-                .held()
+                .kept()
                 .handOver(waiting -> {
                     held().collect(waiting, limits);
                     for (Path file : waiting) {

@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,8 +11,8 @@ import io.mlog.records.MarkerBatch;
 import io.mlog.records.Room;
 import io.mlog.storage.Disk;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
-import io.mlog.storage.rescue.HeldLog.Limits;
 import io.mlog.storage.segment.LogConfig;
+import io.mlog.storage.undelete.KeptRetentionLog.Limits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A broker completes its kept segments with those of another broker. */
-final class HeldCopyTest {
+final class KeptRangeCopyTest {
     private static final Limits ALL = new Limits(0, Long.MIN_VALUE, Long.MAX_VALUE);
     private static final LogConfig LARGE = new LogConfig(10 << 20, 1_000_000, 100, 100_000);
 
@@ -34,7 +34,7 @@ final class HeldCopyTest {
     private Disk holder = holding();
     private Limits limits = ALL;
 
-    HeldCopyTest() throws IOException {}
+    KeptRangeCopyTest() throws IOException {}
 
     @AfterEach
     void close() {
@@ -138,7 +138,7 @@ final class HeldCopyTest {
         ByteBuffer gap = ByteBuffer.allocate(BatchHeader.SIZE);
         GapBatch.put(gap, 0, 3, 9, 0);
 
-        fill(5, 10, (_, _) -> new HeldCopy.Chunk(gap, 0, 0));
+        fill(5, 10, (_, _) -> new KeptRangeCopy.Chunk(gap, 0, 0));
 
         assertThat(ranges()).containsExactly(tuple(0L, 15L));
         assertThat(undelete().records()).hasSize(10);
@@ -158,9 +158,9 @@ final class HeldCopyTest {
     void corruptionOnEitherSideFailsTheCopy() throws IOException {
         keep(source, 0, 5);
         keep(holder, 5, 10);
-        HeldCopy.Source garbling =
+        KeptRangeCopy.Source garbling =
                 (offset, position) -> {
-                    HeldCopy.Chunk chunk = read(offset, position);
+                    KeptRangeCopy.Chunk chunk = read(offset, position);
                     chunk.batches().put(70, (byte) ~chunk.batches().get(70));
                     return chunk;
                 };
@@ -234,16 +234,17 @@ final class HeldCopyTest {
     private static void expire(Disk disk) throws IOException {
         disk.log.roll();
         disk.log.advanceLogStart(disk.log.logEndOffset());
-        disk.log.held().handOver(waiting -> held(disk).collect(waiting, ALL));
+        disk.log.kept().handOver(waiting -> held(disk).collect(waiting, ALL));
     }
 
-    private static HeldLog held(Disk disk) {
-        return new HeldLog(disk.directory, Returned.NAME);
+    private static KeptRetentionLog held(Disk disk) {
+        return new KeptRetentionLog(disk.directory, Returned.NAME);
     }
 
-    private HeldCopy.Chunk read(long offset, int position) throws IOException {
-        HeldCopy.Chunk chunk =
-                new HeldCopy(source.directory, held(source)).read(offset, position, Room.UNSHARED);
+    private KeptRangeCopy.Chunk read(long offset, int position) throws IOException {
+        KeptRangeCopy.Chunk chunk =
+                new KeptRangeCopy(source.directory, held(source))
+                        .read(offset, position, Room.UNSHARED);
         chunkSizes.add(chunk.batches().limit());
         return chunk;
     }
@@ -252,8 +253,8 @@ final class HeldCopyTest {
         fill(from, to, this::read);
     }
 
-    private void fill(long from, long to, HeldCopy.Source other) throws IOException {
-        new HeldCopy(holder.directory, held(holder))
+    private void fill(long from, long to, KeptRangeCopy.Source other) throws IOException {
+        new KeptRangeCopy(holder.directory, held(holder))
                 .fill(from, to, other, change -> change.apply(limits));
     }
 

@@ -6,7 +6,7 @@ import io.mlog.fixtures.TestSettings;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
-import io.mlog.storage.segment.HeldSegment;
+import io.mlog.storage.segment.KeptSegment;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Every replica holds the committed records that a shortened retention removes, and no others. */
-final class HeldRetentionTest extends ThreeReplicas {
+final class KeptSegmentsTest extends ThreeReplicas {
     @BeforeEach
     void replicateTwoRecords() {
         lead(1, 1);
@@ -166,11 +166,12 @@ final class HeldRetentionTest extends ThreeReplicas {
         List<String> ranges = new ArrayList<>();
         node.partition
                 .log()
-                .held()
+                .kept()
                 .handOver(files ->
                         files.stream()
                                 .map(file ->
-                                        HeldSegment.of(file, HeldSegment.WAITING).orElseThrow())
+                                        KeptSegment.of(file, KeptSegment.IN_LOG_DIRECTORY)
+                                                .orElseThrow())
                                 .forEach(
                                         it -> ranges.add(it.startOffset() + "-" + it.endOffset())));
         return ranges;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the {@link FetchPartitions} of a large fetch for the member's next one, which then visits
  * only the marked partitions. Used by the owner thread.
  */
-final class KeptPartitions {
+final class CachedPartitions {
     static final long KEEP_MS = 1_000;
 
     /** A shorter fetch could end before the mark for an acknowledged record arrives. */
@@ -27,7 +27,7 @@ final class KeptPartitions {
 
     private record Kept(FetchPartitions partitions, Timer.Cancellable expiry) {}
 
-    KeptPartitions(DeliveryContext context) {
+    CachedPartitions(DeliveryContext context) {
         this.context = context;
     }
 

@@ -28,12 +28,12 @@ import java.util.stream.Stream;
  * The broker's {@link KeptFiles}: adds the segments of retention entries, and the data that was set
  * aside, to the logs of deleted topics. Any thread.
  */
-public final class RescuedFiles implements Feature, KeptFiles {
+public final class BrokerKeptFiles implements Feature, KeptFiles {
     private static final int MAX_WAITING = 100;
 
     private final KeptLogs deleted;
     private final Supplier<MetadataImage> metadata;
-    private final RetentionHolds holds;
+    private final KeptRetention keptRetention;
     private final RetentionCopies copies;
     private final SetAsideTopics setAside;
     private final Executor shortReads;
@@ -47,18 +47,18 @@ public final class RescuedFiles implements Feature, KeptFiles {
      * @param deleted the logs of deleted topics. It is called first, because it waits until the
      *     broker has acted on its metadata.
      */
-    public RescuedFiles(FeatureContext broker, KeptLogs deleted, RetentionHolds holds) {
+    public BrokerKeptFiles(FeatureContext broker, KeptLogs deleted, KeptRetention keptRetention) {
         this.deleted = deleted;
         this.metadata = broker.log()::image;
-        this.holds = holds;
-        this.copies = new RetentionCopies(broker, holds);
+        this.keptRetention = keptRetention;
+        this.copies = new RetentionCopies(broker, keptRetention);
         this.setAside = new SetAsideTopics(broker.self().brokerId(), broker.directory(), metadata);
         this.shortReads = broker.scans();
         this.longReads = broker.workers().bounded("mlog-undelete", 1, MAX_WAITING, OnFailure.LOG);
     }
 
-    RetentionHolds holds() {
-        return holds;
+    KeptRetention keptRetention() {
+        return keptRetention;
     }
 
     SetAsideTopics setAside() {
@@ -69,11 +69,11 @@ public final class RescuedFiles implements Feature, KeptFiles {
     public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
         return deleted.list(ids)
                 .thenCompose(found ->
-                        held(ids)
+                        ofRetentions(ids)
                                 .thenCombine(
                                         setAside(ids),
-                                        (held, aside) ->
-                                                Stream.of(found, held, aside)
+                                        (retentions, aside) ->
+                                                Stream.of(found, retentions, aside)
                                                         .flatMap(List::stream)
                                                         .toList()));
     }
@@ -108,14 +108,14 @@ public final class RescuedFiles implements Feature, KeptFiles {
         return isDeletion ? deleted.verify(id) : list(Set.of(id));
     }
 
-    private CompletableFuture<List<KeptReplica>> held(Set<TopicId> ids) {
+    private CompletableFuture<List<KeptReplica>> ofRetentions(Set<TopicId> ids) {
         Set<TopicId> entries = new HashSet<>(metadata.get().kept().retentions().values());
         if (!ids.isEmpty()) {
             entries.retainAll(ids);
         }
         return entries.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : on(shortReads, () -> holds.list(entries));
+                : on(shortReads, () -> keptRetention.list(entries));
     }
 
     private CompletableFuture<List<KeptReplica>> setAside(Set<TopicId> ids) {
@@ -146,7 +146,7 @@ public final class RescuedFiles implements Feature, KeptFiles {
                     MetadataImage image = metadata.get();
                     KeptTopic entry = image.kept().topics().get(id);
                     if (entry != null && entry.cause() instanceof KeptTopic.Retention) {
-                        return run(() -> holds.prepare(entry));
+                        return run(() -> keptRetention.prepare(entry));
                     }
                     return SetAsideTopics.isKnown(image, id)
                             ? CompletableFuture.completedFuture(null)

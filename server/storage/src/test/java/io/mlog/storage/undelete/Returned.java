@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

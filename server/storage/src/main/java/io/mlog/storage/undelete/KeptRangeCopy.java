@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
@@ -11,8 +11,8 @@ import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
-import io.mlog.storage.segment.HeldSegment;
 import io.mlog.storage.segment.IntactBatches;
+import io.mlog.storage.segment.KeptSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies batches between the {@link HeldLog}s of two brokers. Both have only committed records, so
- * their ranges can be joined. A copy becomes a labeled segment when it is complete, so a failure or
- * a crash loses at most the work on one segment. Blocks; one thread writes at a time.
+ * Copies batches between the {@link KeptRetentionLog}s of two brokers. Both have only committed
+ * records, so their ranges can be joined. A copy becomes a labeled segment when it is complete, so
+ * a failure or a crash loses at most the work on one segment. Blocks; one thread writes at a time.
  */
-public final class HeldCopy {
+public final class KeptRangeCopy {
     private static final int WINDOW_BYTES = 64 << 10;
 
     /**
@@ -42,7 +42,7 @@ public final class HeldCopy {
 
     /** A short step that needs the directory for itself. */
     public interface Change {
-        void apply(HeldLog.Limits limits) throws IOException;
+        void apply(KeptRetentionLog.Limits limits) throws IOException;
     }
 
     /** Orders a change with the other users of the directory, and gives it the current limits. */
@@ -52,9 +52,9 @@ public final class HeldCopy {
 
     private final DataDirectory data;
     private final FileStore store;
-    private final HeldLog log;
+    private final KeptRetentionLog log;
 
-    public HeldCopy(DataDirectory data, HeldLog log) {
+    public KeptRangeCopy(DataDirectory data, KeptRetentionLog log) {
         this.data = data;
         this.store = data.files();
         this.log = log;
@@ -66,7 +66,7 @@ public final class HeldCopy {
      * @param position 0, or the next position of the chunk that ended at the offset
      */
     public Chunk read(long offset, int position, Room room) throws IOException {
-        List<HeldSegment> segments = log.labeled();
+        List<KeptSegment> segments = log.labeled();
         int index = segments.size() - 1;
         while (index >= 0 && segments.get(index).baseOffset() > offset) {
             index--;
@@ -74,7 +74,7 @@ public final class HeldCopy {
         if (index < 0 || segments.get(index).endOffset() <= offset) {
             throw new IOException("offset %d is no longer kept".formatted(offset));
         }
-        HeldSegment segment = segments.get(index);
+        KeptSegment segment = segments.get(index);
         long end =
                 index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : Long.MAX_VALUE;
         Path path = log.log(segment);
@@ -110,7 +110,7 @@ public final class HeldCopy {
 
     /** Adds the offsets from {@code from} to before {@code to} that the directory lacks. */
     public void fill(long from, long to, Source source, Guard guard) throws IOException {
-        List<HeldSegment> present = new ArrayList<>();
+        List<KeptSegment> present = new ArrayList<>();
         guard.run(limits -> {
             // The former size limit would delete the copy at once.
             if (!log.isFullFrom(to, limits)) {
@@ -122,7 +122,7 @@ public final class HeldCopy {
             }
         });
         long previousEnd = 0;
-        for (HeldSegment segment : present) {
+        for (KeptSegment segment : present) {
             long offset = Math.max(from, previousEnd);
             while (offset < Math.min(to, segment.baseOffset())) {
                 offset =
@@ -144,7 +144,7 @@ public final class HeldCopy {
         Path temporary = log.directory().resolve("copy" + CheckedFile.TEMPORARY);
         store.delete(temporary);
         try {
-            HeldSegment segment;
+            KeptSegment segment;
             try (StoreFile file = store.open(temporary, FileStore.Open.CREATE)) {
                 segment = download(file, previousEnd, start, end, source);
                 file.force();
@@ -156,7 +156,7 @@ public final class HeldCopy {
         }
     }
 
-    private HeldSegment download(
+    private KeptSegment download(
             StoreFile file, long previousEnd, long start, long end, Source source)
             throws IOException {
         long base = start;
@@ -190,7 +190,7 @@ public final class HeldCopy {
             file.write(batches.slice(0, at), file.size());
             position = chunk.nextPosition();
             if (position == 0 || next == end) {
-                return new HeldSegment(base, start, next, epoch, chunk.newestMs());
+                return new KeptSegment(base, start, next, epoch, chunk.newestMs());
             }
         }
     }

@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
@@ -20,34 +20,34 @@ import java.util.TreeMap;
  * One log from the files that a replica has set aside. Files can overlap and diverge, so it uses a
  * file only if no better one has any of its offsets. The others stay for a later undeletion.
  */
-final class SalvagedLog {
+final class SetAsideLog {
     /** A corrupt file is never deleted, so it must not keep an intact one from its turn. */
-    private static final Comparator<SavedFile> BEST_FIRST =
-            Comparator.comparing(SavedFile::isCorrupt)
+    private static final Comparator<SetAsideFile> BEST_FIRST =
+            Comparator.comparing(SetAsideFile::isCorrupt)
                     .thenComparingLong(file -> file.startOffset() - file.endOffset())
-                    .thenComparing(SavedFile::path);
+                    .thenComparing(SetAsideFile::path);
 
-    private final NavigableMap<Long, SavedFile> byStart = new TreeMap<>();
-    private final List<SavedFile> empty;
+    private final NavigableMap<Long, SetAsideFile> byStart = new TreeMap<>();
+    private final List<SetAsideFile> empty;
 
-    SalvagedLog(Collection<SavedFile> files) {
+    SetAsideLog(Collection<SetAsideFile> files) {
         this.empty = files.stream().filter(file -> file.sizeBytes() == 0).toList();
-        for (SavedFile file :
+        for (SetAsideFile file :
                 files.stream().filter(it -> !it.runs().isEmpty()).sorted(BEST_FIRST).toList()) {
-            Map.Entry<Long, SavedFile> before = byStart.lowerEntry(file.endOffset());
+            Map.Entry<Long, SetAsideFile> before = byStart.lowerEntry(file.endOffset());
             if (before == null || before.getValue().endOffset() <= file.startOffset()) {
                 byStart.put(file.startOffset(), file);
             }
         }
     }
 
-    List<RescuedRange> rangesFrom(long offset) {
-        List<RescuedRange> ranges = new ArrayList<>();
-        for (SavedFile file : byStart.values()) {
+    List<UndeletableRange> rangesFrom(long offset) {
+        List<UndeletableRange> ranges = new ArrayList<>();
+        for (SetAsideFile file : byStart.values()) {
             for (Run run : file.runs()) {
                 if (run.to().offset() > offset) {
                     ranges.add(
-                            new RescuedRange(
+                            new UndeletableRange(
                                     Math.max(offset, run.from().offset()),
                                     run.to().offset(),
                                     file.lastEpoch(),
@@ -55,11 +55,11 @@ final class SalvagedLog {
                 }
             }
         }
-        return RescuedRange.joined(ranges);
+        return UndeletableRange.joined(ranges);
     }
 
     long sizeBytes() {
-        return byStart.values().stream().mapToLong(SavedFile::intactBytes).sum();
+        return byStart.values().stream().mapToLong(SetAsideFile::intactBytes).sum();
     }
 
     /**
@@ -67,12 +67,12 @@ final class SalvagedLog {
      *
      * @return the files of which it has every byte
      */
-    List<SavedFile> copyTo(FileStore store, Path directory) throws IOException {
-        List<SavedFile> copied = new ArrayList<>(empty);
+    List<SetAsideFile> copyTo(FileStore store, Path directory) throws IOException {
+        List<SetAsideFile> copied = new ArrayList<>(empty);
         try (SegmentWriter writer = new SegmentWriter(store, directory)) {
-            for (SavedFile saved : byStart.values()) {
-                if (copy(store, saved, writer) == saved.sizeBytes()) {
-                    copied.add(saved);
+            for (SetAsideFile aside : byStart.values()) {
+                if (copy(store, aside, writer) == aside.sizeBytes()) {
+                    copied.add(aside);
                 }
             }
         }
@@ -81,12 +81,12 @@ final class SalvagedLog {
     }
 
     /** Skips the batches after a hole until the hole has room for its markers. */
-    private static long copy(FileStore store, SavedFile saved, SegmentWriter writer)
+    private static long copy(FileStore store, SetAsideFile aside, SegmentWriter writer)
             throws IOException {
         long bytes = 0;
-        try (StoreFile file = store.open(saved.path(), FileStore.Open.READ)) {
-            for (Run run : saved.runs()) {
-                for (ByteBuffer batch : SavedFile.batches(file, run)) {
+        try (StoreFile file = store.open(aside.path(), FileStore.Open.READ)) {
+            for (Run run : aside.runs()) {
+                for (ByteBuffer batch : SetAsideFile.batches(file, run)) {
                     if (BatchCheck.whole(batch, 0).isWhole()
                             && writer.fillUpTo(BatchHeader.baseOffset(batch, 0))) {
                         writer.append(batch);

@@ -17,17 +17,17 @@ import java.util.regex.Pattern;
  * @param lastEpoch not below the leader epoch of any of its batches
  * @param newestMs the time from which its age counts
  */
-public record HeldSegment(
+public record KeptSegment(
         long baseOffset, long startOffset, long endOffset, int lastEpoch, long newestMs) {
     /** The ending in the log's directory. For the log, it is a dropped segment like any other. */
-    public static final String WAITING = SegmentFiles.LOG + SegmentFiles.DROPPED;
+    public static final String IN_LOG_DIRECTORY = SegmentFiles.LOG + SegmentFiles.DROPPED;
 
     private static final Pattern NAME =
             Pattern.compile("0(\\d{19})-(\\d{1,18})-(\\d{1,18})-(\\d{1,9})-(\\d{1,18})");
     private static final int WINDOW_BYTES = 64 << 10;
 
     /** Describes a segment file from its batch headers, up to the first torn one. Blocks. */
-    public static HeldSegment read(FileStore store, SegmentFiles files) throws IOException {
+    public static KeptSegment read(FileStore store, SegmentFiles files) throws IOException {
         long base = files.baseOffset();
         try (StoreFile file = store.open(files.log(), FileStore.Open.READ)) {
             BatchWalk walk =
@@ -45,13 +45,13 @@ public record HeldSegment(
             } catch (CorruptBatchException _) {
                 // A segment can be dropped before it was ever fsynced.
             }
-            return new HeldSegment(
+            return new KeptSegment(
                     base, base, walk.nextOffset(), epoch, store.lastModifiedMs(files.log()));
         }
     }
 
     /** Parses the name of a file from {@link #file}; empty for any other file. */
-    public static Optional<HeldSegment> of(Path file, String ending) {
+    public static Optional<KeptSegment> of(Path file, String ending) {
         String name = String.valueOf(file.getFileName());
         if (!name.endsWith(ending)) {
             return Optional.empty();
@@ -59,7 +59,7 @@ public record HeldSegment(
         Matcher parts = NAME.matcher(name.substring(0, name.length() - ending.length()));
         return parts.matches()
                 ? Optional.of(
-                        new HeldSegment(
+                        new KeptSegment(
                                 Long.parseUnsignedLong(parts.group(1)),
                                 Long.parseLong(parts.group(2)),
                                 Long.parseLong(parts.group(3)),
@@ -81,7 +81,7 @@ public record HeldSegment(
     }
 
     /** Whether this segment has every offset of the other one. */
-    public boolean covers(HeldSegment other) {
+    public boolean covers(KeptSegment other) {
         return baseOffset <= other.baseOffset && other.endOffset <= endOffset;
     }
 }

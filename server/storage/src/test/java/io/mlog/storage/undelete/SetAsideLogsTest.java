@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -70,7 +70,7 @@ final class SetAsideLogsTest {
         disk.directory.kept().setAside(disk.directory.kept().list().getFirst());
 
         assertThat(logs().ranges(files()))
-                .extracting(RescuedRange::startOffset)
+                .extracting(UndeletableRange::startOffset)
                 .containsExactly(2L);
         copy();
 
@@ -108,7 +108,7 @@ final class SetAsideLogsTest {
         disk.store.flipBit(file, disk.sizeOf(file) / 2, 3);
 
         assertThat(logs().ranges(files()))
-                .extracting(RescuedRange::startOffset, RescuedRange::endOffset)
+                .extracting(UndeletableRange::startOffset, UndeletableRange::endOffset)
                 .containsExactly(tuple(0L, 3L), tuple(4L, 7L));
         copy();
 
@@ -162,7 +162,7 @@ final class SetAsideLogsTest {
     }
 
     private Path truncateFrom(long offset) {
-        Path file = disk.log.keepCopyFrom(offset);
+        Path file = disk.log.setAsideFrom(offset);
         disk.log.truncateTo(offset);
         return file;
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A saved file has a corrupt batch with offsets 10 and 11, and ends with offset 12. */
-class SavedFileSearchTest {
+class SetAsideBatchesTest {
     private static final Path FILE = Path.of("/saved.log");
 
     private final ByteBuffer first = batch(10, "a", "b");
@@ -35,7 +35,7 @@ class SavedFileSearchTest {
             for (int position : positions) {
                 store.flipBit(FILE, position, 0);
             }
-            return IntactBatches.ofSaved(file, 10).runs().stream()
+            return IntactBatches.ofSetAside(file, 10).runs().stream()
                     .map(run -> run.to().offset())
                     .toList();
         }

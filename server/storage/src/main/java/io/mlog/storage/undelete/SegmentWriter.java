@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;

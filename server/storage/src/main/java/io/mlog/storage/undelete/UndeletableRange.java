@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,22 +8,22 @@ import java.util.List;
  *
  * @param lastEpoch not below the leader epoch of any of their batches
  */
-public record RescuedRange(long startOffset, long endOffset, int lastEpoch, long bytes) {
+public record UndeletableRange(long startOffset, long endOffset, int lastEpoch, long bytes) {
     /** Files of this size, of which no offset is known. */
-    public static RescuedRange unknown(long bytes) {
-        return new RescuedRange(0, 0, -1, bytes);
+    public static UndeletableRange unknown(long bytes) {
+        return new UndeletableRange(0, 0, -1, bytes);
     }
 
     /** Joins those of the ranges, which are in offset order, that touch or overlap. */
-    static List<RescuedRange> joined(List<RescuedRange> ranges) {
-        List<RescuedRange> joined = new ArrayList<>();
-        for (RescuedRange next : ranges) {
+    static List<UndeletableRange> joined(List<UndeletableRange> ranges) {
+        List<UndeletableRange> joined = new ArrayList<>();
+        for (UndeletableRange next : ranges) {
             if (joined.isEmpty() || joined.getLast().endOffset < next.startOffset) {
                 joined.add(next);
             } else {
-                RescuedRange last = joined.remove(joined.size() - 1);
+                UndeletableRange last = joined.remove(joined.size() - 1);
                 joined.add(
-                        new RescuedRange(
+                        new UndeletableRange(
                                 last.startOffset,
                                 Math.max(last.endOffset, next.endOffset),
                                 Math.max(last.lastEpoch, next.lastEpoch),

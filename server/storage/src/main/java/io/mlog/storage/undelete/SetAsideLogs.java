@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -47,7 +47,7 @@ public final class SetAsideLogs {
 
     private final DataDirectory directory;
     private final FileStore store;
-    private final Map<Path, SavedFile> read = new ConcurrentHashMap<>();
+    private final Map<Path, SetAsideFile> read = new ConcurrentHashMap<>();
 
     public SetAsideLogs(DataDirectory directory) {
         this.directory = directory;
@@ -110,8 +110,8 @@ public final class SetAsideLogs {
     }
 
     /** The offsets that {@link #copy} would take. Reads each file the first time. */
-    public List<RescuedRange> ranges(List<Path> files) throws IOException {
-        return salvage(files).rangesFrom(startOffset(files));
+    public List<UndeletableRange> ranges(List<Path> files) throws IOException {
+        return join(files).rangesFrom(startOffset(files));
     }
 
     /**
@@ -121,7 +121,7 @@ public final class SetAsideLogs {
      * @throws MlogException DISK_FULL if the copy does not fit
      */
     public void copy(List<Path> files, PartitionName target) throws IOException {
-        SalvagedLog log = salvage(files);
+        SetAsideLog log = join(files);
         if (log.sizeBytes() > directory.diskSpace().freeBytes()) {
             throw new MlogException(
                     ErrorCode.DISK_FULL,
@@ -136,7 +136,7 @@ public final class SetAsideLogs {
                                         target.topicId(), target.topicPartition().partition()));
         // With this ending and a name file, the next start deletes an interrupted copy.
         Path draft = kept.resolveSibling(kept.getFileName() + SegmentFiles.DROPPED);
-        List<SavedFile> copied;
+        List<SetAsideFile> copied;
         try {
             store.deleteTree(draft);
             store.createDirectories(draft);
@@ -153,7 +153,7 @@ public final class SetAsideLogs {
         }
         store.syncDirectory(directory.root());
         List<Path> replaced = new ArrayList<>();
-        for (SavedFile file : copied) {
+        for (SetAsideFile file : copied) {
             if (file.isCurrent(store)) {
                 replaced.add(file.path());
             }
@@ -198,21 +198,21 @@ public final class SetAsideLogs {
         return directory.root().resolve(directory.root().relativize(file).getName(0));
     }
 
-    private SalvagedLog salvage(List<Path> files) throws IOException {
-        List<SavedFile> saved = new ArrayList<>();
+    private SetAsideLog join(List<Path> files) throws IOException {
+        List<SetAsideFile> found = new ArrayList<>();
         for (Path path : files) {
             try {
-                SavedFile file = read.get(path);
+                SetAsideFile file = read.get(path);
                 if (file == null || !file.isCurrent(store)) {
-                    file = SavedFile.read(store, path);
+                    file = SetAsideFile.read(store, path);
                     read.put(path, file);
                 }
-                saved.add(file);
+                found.add(file);
             } catch (NoSuchFileException _) {
                 // A repair or an operator has removed the file.
             }
         }
-        return new SalvagedLog(saved);
+        return new SetAsideLog(found);
     }
 
     /** The result of an interrupted compaction may have replaced segments. */

@@ -19,13 +19,13 @@ import java.nio.file.Path;
  * {@code OFFSET-cut-N.log}, where OFFSET is the first copied offset in 20 digits; batches as in a
  * segment. Only a repair reads it; it is deleted with the partition. One use, one thread; blocks.
  */
-final class KeptCopy {
+final class SetAsideCopy {
     private static final int READ_BYTES = 1 << 20;
 
     private final LogContext context;
     private final LogReader reader;
 
-    KeptCopy(LogContext context, LogReader reader) {
+    SetAsideCopy(LogContext context, LogReader reader) {
         this.context = context;
         this.reader = reader;
     }
@@ -65,8 +65,10 @@ final class KeptCopy {
         }
     }
 
-    /** Saves the bytes of a hole in {@code source}, with zeros for those that cannot be read. */
-    void saveCorrupt(StoreFile source, IntactBatches.Run hole) throws IOException {
+    /**
+     * Sets aside the bytes of a hole in {@code source}, with zeros for those that cannot be read.
+     */
+    void setAsideCorrupt(StoreFile source, IntactBatches.Run hole) throws IOException {
         if (hole.sizeBytes() > 0) {
             write(
                     hole.from().offset(),

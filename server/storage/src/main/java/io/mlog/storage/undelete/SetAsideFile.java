@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.FileStore;
@@ -18,19 +18,19 @@ import java.util.List;
  *
  * @param lastEpoch the highest leader epoch of the batches
  */
-record SavedFile(Path path, long sizeBytes, long modifiedMs, List<Run> runs, int lastEpoch) {
+record SetAsideFile(Path path, long sizeBytes, long modifiedMs, List<Run> runs, int lastEpoch) {
     /** Reads the whole file. Blocks. */
-    static SavedFile read(FileStore store, Path path) throws IOException {
+    static SetAsideFile read(FileStore store, Path path) throws IOException {
         long modifiedMs = store.lastModifiedMs(path);
         try (StoreFile file = store.open(path, FileStore.Open.READ)) {
-            List<Run> runs = IntactBatches.ofSaved(file, firstOffset(path, file)).runs();
+            List<Run> runs = IntactBatches.ofSetAside(file, firstOffset(path, file)).runs();
             int epoch = 0;
             for (Run run : runs) {
                 for (ByteBuffer batch : batches(file, run)) {
                     epoch = Math.max(epoch, BatchHeader.leaderEpoch(batch, 0));
                 }
             }
-            return new SavedFile(path, file.size(), modifiedMs, runs, epoch);
+            return new SetAsideFile(path, file.size(), modifiedMs, runs, epoch);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.mlog.storage.rescue;
+package io.mlog.storage.undelete;
 
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.MarkerBatch;
@@ -11,7 +11,7 @@ import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
-import io.mlog.storage.segment.HeldSegment;
+import io.mlog.storage.segment.KeptSegment;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,13 +27,13 @@ import java.util.function.LongPredicate;
 
 /**
  * The directory that collects one replica's segments for a retention entry. Each segment has an
- * empty label file that is named after its {@link HeldSegment}, so a listing reads no batch. The
+ * empty label file that is named after its {@link KeptSegment}, so a listing reads no batch. The
  * label is durable before the segment arrives. A segment without a label was written by {@link
  * #complete}.
  *
  * <p>The caller orders all calls for one directory. They block, and can be repeated after a crash.
  */
-public final class HeldLog {
+public final class KeptRetentionLog {
     /** Recovery deletes temporary files when the directory is opened as a log. */
     private static final String LABEL = ".held" + CheckedFile.TEMPORARY;
 
@@ -60,7 +60,7 @@ public final class HeldLog {
     private final TopicIdPartition key;
 
     /** The directory of {@code name}, which has the entry's ID. It need not exist. */
-    public HeldLog(DataDirectory data, PartitionName name) {
+    public KeptRetentionLog(DataDirectory data, PartitionName name) {
         this.store = data.files();
         this.kept = data.kept();
         this.name = name;
@@ -73,19 +73,20 @@ public final class HeldLog {
      * Deletes the segments here that are beyond the limits, and the directory with the last one.
      */
     public void collect(List<Path> waiting, Limits limits) throws IOException {
-        Map<HeldSegment, Path> offered = new HashMap<>();
+        Map<KeptSegment, Path> offered = new HashMap<>();
         for (Path file : waiting) {
-            offered.putIfAbsent(HeldSegment.of(file, HeldSegment.WAITING).orElseThrow(), file);
+            offered.putIfAbsent(
+                    KeptSegment.of(file, KeptSegment.IN_LOG_DIRECTORY).orElseThrow(), file);
         }
         collect(offered, limits);
     }
 
-    void collect(Map<HeldSegment, Path> offered, Limits limits) throws IOException {
-        Map<HeldSegment, Path> present = segments();
-        Map<HeldSegment, Path> all = new HashMap<>(offered);
+    void collect(Map<KeptSegment, Path> offered, Limits limits) throws IOException {
+        Map<KeptSegment, Path> present = segments();
+        Map<KeptSegment, Path> all = new HashMap<>(offered);
         all.putAll(present);
-        List<HeldSegment> wanted = within(limits, all);
-        List<HeldSegment> arriving =
+        List<KeptSegment> wanted = within(limits, all);
+        List<KeptSegment> arriving =
                 wanted.stream().filter(it -> !present.containsKey(it)).toList();
         if (!arriving.isEmpty() || wanted.size() < present.size()) {
             deleteAllBut(wanted, arriving);
@@ -105,11 +106,11 @@ public final class HeldLog {
 
     /** Stops hiding the offsets from {@code from} on, which another broker has kept. */
     void reveal(long from, long to) throws IOException {
-        for (HeldSegment old : labeled()) {
+        for (KeptSegment old : labeled()) {
             long start = Math.max(from, old.baseOffset());
             if (old.baseOffset() < to && start < old.startOffset()) {
                 var label =
-                        new HeldSegment(
+                        new KeptSegment(
                                 old.baseOffset(),
                                 start,
                                 old.endOffset(),
@@ -125,29 +126,29 @@ public final class HeldLog {
     /** Whether the segments from {@code offset} on use up the size limit. */
     boolean isFullFrom(long offset, Limits limits) throws IOException {
         long bytes = 0;
-        for (HeldSegment segment : labeled()) {
+        for (KeptSegment segment : labeled()) {
             bytes += segment.baseOffset() >= offset ? sizeBytes(log(segment)) : 0;
         }
         return bytes >= limits.bytes;
     }
 
     /** The offsets that the directory has from {@code floor} on. */
-    public List<RescuedRange> ranges(long floor) throws IOException {
+    public List<UndeletableRange> ranges(long floor) throws IOException {
         long first = Math.max(floor, kept.state(key).startOffset());
-        List<RescuedRange> ranges = new ArrayList<>();
-        for (HeldSegment segment : inOrder(segments().keySet())) {
+        List<UndeletableRange> ranges = new ArrayList<>();
+        for (KeptSegment segment : inOrder(segments().keySet())) {
             first = ranges.isEmpty() ? Math.max(first, segment.startOffset()) : first;
             long start = Math.max(first, segment.baseOffset());
             if (start < segment.endOffset()) {
                 ranges.add(
-                        new RescuedRange(
+                        new UndeletableRange(
                                 start,
                                 segment.endOffset(),
                                 segment.lastEpoch(),
                                 sizeBytes(log(segment))));
             }
         }
-        return RescuedRange.joined(ranges);
+        return UndeletableRange.joined(ranges);
     }
 
     /**
@@ -157,7 +158,7 @@ public final class HeldLog {
      * @return whether the outcome of every transaction was known
      */
     public boolean complete(Outcomes outcomes) throws IOException {
-        List<HeldSegment> segments = inOrder(segments().keySet());
+        List<KeptSegment> segments = inOrder(segments().keySet());
         if (segments.isEmpty()) {
             return true;
         }
@@ -187,7 +188,7 @@ public final class HeldLog {
     }
 
     /** A replica that was copied again can have segments that overlap the next one. */
-    private void follow(HeldSegment segment, long nextBase, SegmentWriter writer)
+    private void follow(KeptSegment segment, long nextBase, SegmentWriter writer)
             throws IOException {
         long end = nextBase < 0 ? segment.endOffset() : Math.min(segment.endOffset(), nextBase);
         try (StoreFile file = store.open(log(segment), FileStore.Open.WRITE)) {
@@ -212,10 +213,10 @@ public final class HeldLog {
     }
 
     /** Applies the limits as retention does: to the oldest segments only. */
-    private List<HeldSegment> within(Limits limits, Map<HeldSegment, Path> files)
+    private List<KeptSegment> within(Limits limits, Map<KeptSegment, Path> files)
             throws IOException {
-        List<HeldSegment> distinct = new ArrayList<>();
-        for (HeldSegment segment : inOrder(files.keySet())) {
+        List<KeptSegment> distinct = new ArrayList<>();
+        for (KeptSegment segment : inOrder(files.keySet())) {
             if (segment.endOffset() > Math.max(limits.floor, segment.baseOffset())
                     && (distinct.isEmpty() || !distinct.getLast().covers(segment))) {
                 distinct.add(segment);
@@ -224,7 +225,7 @@ public final class HeldLog {
         int first = distinct.size();
         for (long newerBytes = 0; first > 0 && newerBytes < limits.bytes; first--) {
             if (limits.bytes < Long.MAX_VALUE) {
-                HeldSegment segment = distinct.get(first - 1);
+                KeptSegment segment = distinct.get(first - 1);
                 newerBytes += sizeBytes(files.getOrDefault(segment, log(segment)));
             }
         }
@@ -238,14 +239,14 @@ public final class HeldLog {
      * Deletes the other labeled segments, durably, because an arriving one can take their names.
      * What {@link #complete} wrote stays if it still fits: an undeletion may be in progress.
      */
-    private void deleteAllBut(List<HeldSegment> wanted, List<HeldSegment> arriving)
+    private void deleteAllBut(List<KeptSegment> wanted, List<KeptSegment> arriving)
             throws IOException {
         if (!store.isDirectory(directory)) {
             return;
         }
-        Set<HeldSegment> staying = new HashSet<>(wanted);
+        Set<KeptSegment> staying = new HashSet<>(wanted);
         arriving.forEach(staying::remove);
-        List<HeldSegment> before = inOrder(segments().keySet());
+        List<KeptSegment> before = inOrder(segments().keySet());
         deleteUnlabeled(
                 before,
                 base ->
@@ -253,20 +254,20 @@ public final class HeldLog {
                                 || base < wanted.getFirst().baseOffset()
                                 || (!arriving.isEmpty()
                                         && base >= arriving.getFirst().baseOffset()));
-        for (HeldSegment segment : before) {
+        for (KeptSegment segment : before) {
             if (!staying.contains(segment)) {
                 store.delete(log(segment));
             }
         }
         for (Path file : store.list(directory)) {
-            if (HeldSegment.of(file, LABEL).filter(it -> !staying.contains(it)).isPresent()) {
+            if (KeptSegment.of(file, LABEL).filter(it -> !staying.contains(it)).isPresent()) {
                 store.delete(file);
             }
         }
         store.syncDirectory(directory);
     }
 
-    private void deleteUnlabeled(List<HeldSegment> labeled, LongPredicate baseOffsets)
+    private void deleteUnlabeled(List<KeptSegment> labeled, LongPredicate baseOffsets)
             throws IOException {
         Set<Long> bases = new HashSet<>();
         labeled.forEach(segment -> bases.add(segment.baseOffset()));
@@ -277,17 +278,17 @@ public final class HeldLog {
         }
     }
 
-    private void moveIn(List<HeldSegment> arriving, Map<HeldSegment, Path> files)
+    private void moveIn(List<KeptSegment> arriving, Map<KeptSegment, Path> files)
             throws IOException {
         kept.create(name);
-        for (HeldSegment segment : arriving) {
+        for (KeptSegment segment : arriving) {
             try (StoreFile label =
                     store.open(segment.file(directory, LABEL), FileStore.Open.CREATE)) {
                 label.force();
             }
         }
         store.syncDirectory(directory);
-        for (HeldSegment segment : arriving) {
+        for (KeptSegment segment : arriving) {
             Path file = files.getOrDefault(segment, log(segment));
             try (StoreFile content = store.open(file, FileStore.Open.WRITE)) {
                 content.force();
@@ -301,17 +302,17 @@ public final class HeldLog {
         return directory;
     }
 
-    List<HeldSegment> labeled() throws IOException {
+    List<KeptSegment> labeled() throws IOException {
         return inOrder(segments().keySet());
     }
 
     /** The labeled segments that have arrived. */
-    private Map<HeldSegment, Path> segments() throws IOException {
-        Map<HeldSegment, Path> segments = new HashMap<>();
+    private Map<KeptSegment, Path> segments() throws IOException {
+        Map<KeptSegment, Path> segments = new HashMap<>();
         if (store.isDirectory(directory)) {
             Set<Path> files = new HashSet<>(store.list(directory));
             for (Path file : files) {
-                HeldSegment.of(file, LABEL)
+                KeptSegment.of(file, LABEL)
                         .filter(segment -> files.contains(log(segment)))
                         .ifPresent(segment -> segments.put(segment, log(segment)));
             }
@@ -320,16 +321,16 @@ public final class HeldLog {
     }
 
     /** Of two segments with the same base offset, the longer one comes first. */
-    private static List<HeldSegment> inOrder(Set<HeldSegment> segments) {
+    private static List<KeptSegment> inOrder(Set<KeptSegment> segments) {
         return segments.stream()
                 .sorted(
-                        Comparator.comparingLong(HeldSegment::baseOffset)
+                        Comparator.comparingLong(KeptSegment::baseOffset)
                                 .thenComparingLong(segment -> -segment.endOffset())
                                 .thenComparingLong(segment -> -segment.startOffset()))
                 .toList();
     }
 
-    Path log(HeldSegment segment) {
+    Path log(KeptSegment segment) {
         return new SegmentFiles(directory, segment.baseOffset()).log();
     }
 
