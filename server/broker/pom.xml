@@ -73,6 +73,14 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-schemas</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-shares</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-links</artifactId>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>mlog-features</artifactId>
   <name>mlog features</name>
-  <description>What a feature gets from the broker; the balancer, the history, undeletion, and the start of groups and the schema registry</description>
+  <description>What a feature gets from the broker: its context, the client for other brokers, the clock and internal topics</description>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>
@@ -37,35 +37,7 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
-      <artifactId>mlog-groups</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
       <artifactId>mlog-protocol</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-kafka</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-shares</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-inspection</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-schemas</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-rpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.mlog</groupId>
-      <artifactId>mlog-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>

@@ -20,6 +20,26 @@
       <artifactId>mlog-services</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-records</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-partitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-features</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

@@ -41,6 +41,18 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-groups</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-schemas</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-inspection</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-protocol</artifactId>
     </dependency>
     <dependency>

@@ -36,6 +36,22 @@
       <artifactId>mlog-kafka</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-partitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-features</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-share-coordinator</artifactId>
       <version>${kafka.version}</version>

@@ -56,6 +56,10 @@
       <artifactId>mlog-features</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-schemas</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -17,8 +17,7 @@ import io.mlog.config.Settings;
 import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.features.FeatureContext;
-import io.mlog.features.groups.ConsumerGroups;
-import io.mlog.features.shares.ShareGroupTopics;
+import io.mlog.groups.feature.ConsumerGroups;
 import io.mlog.model.Principals;
 import io.mlog.services.Services;
 import io.mlog.services.cluster.BalanceService;
@@ -29,6 +28,7 @@ import io.mlog.services.security.Caller;
 import io.mlog.services.shares.ShareService;
 import io.mlog.services.topics.KeptData;
 import io.mlog.services.transactions.TransactionService;
+import io.mlog.shares.feature.ShareGroupTopics;
 import java.util.List;
 import java.util.concurrent.Executor;
 

@@ -3,7 +3,7 @@ package io.mlog.transactions;
 import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.features.FeatureContext;
-import io.mlog.features.groups.ConsumerGroups;
+import io.mlog.groups.feature.ConsumerGroups;
 import io.mlog.partitions.Enlister;
 import io.mlog.services.Feature;
 import io.mlog.services.cluster.FindingReport;

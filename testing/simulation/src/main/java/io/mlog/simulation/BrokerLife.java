@@ -1,5 +1,6 @@
 package io.mlog.simulation;
 
+import io.mlog.broker.balance.Balancer;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.Controller;
@@ -24,7 +25,6 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.features.FencingRecordService;
-import io.mlog.features.balance.Balancer;
 import io.mlog.features.clock.ClusterClock;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;

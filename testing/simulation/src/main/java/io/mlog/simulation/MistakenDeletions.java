@@ -1,6 +1,6 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.disk.DeletedLogs;
+import io.mlog.broker.undelete.DeletedLogs;
 import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.kept.ReturnPlan;
 import io.mlog.core.metadata.command.CommandResult;

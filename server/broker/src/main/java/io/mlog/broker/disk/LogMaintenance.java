@@ -1,6 +1,8 @@
 package io.mlog.broker.disk;
 
 import io.mlog.broker.life.MetadataPropagation;
+import io.mlog.broker.undelete.BrokerKeptFiles;
+import io.mlog.broker.undelete.KeptRetention;
 import io.mlog.config.StorageConfig;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.MlogException;

@@ -1,5 +1,6 @@
 package io.mlog.broker.disk;
 
+import io.mlog.broker.undelete.SetAsideTopics;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.FindingCause;
 import io.mlog.model.Plural;

@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.broker.undelete.KeptUpkeep;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.FromImage;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param configBytes configs, ACLs, users, quotas and links, which every broker holds
  * @param replicaBytes the replicas of each broker that has any, each with one segment
  */
-record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> replicaBytes) {
+public record MetadataFootprint(
+        long topicBytes, long configBytes, Map<Integer, Long> replicaBytes) {
     private static final int TOPIC_BYTES = 200;
     private static final int PARTITION_BYTES = 130;
     private static final int REPLICA_BYTES = 4100;
@@ -47,7 +49,7 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     private static final int OFFSET_BYTES = 20;
 
     /** Gives the footprints of images, each at the cost of its difference from the last one. */
-    static FromImage<MetadataFootprint> tracked() {
+    public static FromImage<MetadataFootprint> tracked() {
         return new FromImage<>(MetadataFootprint::of, MetadataFootprint::after);
     }
 
@@ -103,7 +105,7 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     }
 
     /** Kept topics count against no limit of users; see {@link KeptUpkeep}. */
-    static long keptBytes(KeptTopic kept) {
+    public static long keptBytes(KeptTopic kept) {
         return partitionBytes(kept.name(), kept.partitions().size() + kept.remote().size(), 1, 0)
                 + configBytes(kept.configs());
     }
@@ -177,7 +179,7 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     }
 
     /** Everything that this broker holds. */
-    long bytesOn(int brokerId) {
+    public long bytesOn(int brokerId) {
         return topicBytes + configBytes + replicaBytes.getOrDefault(brokerId, 0L);
     }
 }

@@ -3,6 +3,7 @@ package io.mlog.broker.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.broker.undelete.DeletedLogs;
 import io.mlog.core.kept.KeptReplica;
 import io.mlog.core.metadata.command.KeptStep;
 import io.mlog.core.metadata.command.MetadataCommand;

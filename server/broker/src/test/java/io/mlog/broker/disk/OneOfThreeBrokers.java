@@ -52,11 +52,11 @@ import org.junit.jupiter.api.BeforeEach;
  * Broker 1 of three, with real logs on a disk in memory, for tests of what it makes of the
  * metadata.
  */
-abstract class OneOfThreeBrokers {
-    static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    static final TopicId ORDERS_ID = new TopicId(7, 8);
+public abstract class OneOfThreeBrokers {
+    protected static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    protected static final TopicId ORDERS_ID = new TopicId(7, 8);
 
-    final ManualTimer time = new ManualTimer();
+    protected final ManualTimer time = new ManualTimer();
     final List<TopicPartition> fetchable = new CopyOnWriteArrayList<>();
 
     /** The size of {@link #fetchable} at each moment when a fetcher would have been woken. */
@@ -64,18 +64,18 @@ abstract class OneOfThreeBrokers {
 
     final List<MetadataImage> acted = new CopyOnWriteArrayList<>();
     final List<MetadataImage> images = new ArrayList<>();
-    final InMemoryMetadataLog metadata = new InMemoryMetadataLog(images::add);
+    protected final InMemoryMetadataLog metadata = new InMemoryMetadataLog(images::add);
     final List<IsrProposal> proposed = new ArrayList<>();
 
     /** Each runs once, after the reconciler's next step. */
     final Queue<Runnable> betweenSteps = new ArrayDeque<>();
 
-    MemoryFileStore disk = new MemoryFileStore(time::millis);
+    protected MemoryFileStore disk = new MemoryFileStore(time::millis);
     int metadataVersion = MetadataLevel.NEWEST;
     String brokerVersion = "1";
-    DataDirectory directory;
+    protected DataDirectory directory;
     Map<String, String> topicDefaults = Map.of();
-    HostedPartitions hosted = new HostedPartitions();
+    protected HostedPartitions hosted = new HostedPartitions();
     Reconciler reconciler;
 
     @BeforeEach
@@ -94,7 +94,7 @@ abstract class OneOfThreeBrokers {
         directory.close();
     }
 
-    final void open(long boot) throws IOException {
+    protected final void open(long boot) throws IOException {
         directory =
                 DataDirectory.open(
                         disk,
@@ -143,13 +143,13 @@ abstract class OneOfThreeBrokers {
         reconciler.published(metadata.image());
     }
 
-    void restart(Crash crash, long boot) throws IOException {
+    protected void restart(Crash crash, long boot) throws IOException {
         reconciler.close();
         disk = disk.crash(crash, new Random(1));
         open(boot);
     }
 
-    void submit(MetadataCommand command) {
+    protected void submit(MetadataCommand command) {
         CommandResult result = metadata.submit(command).join();
         if (result instanceof CommandResult.Refused refused) {
             throw new AssertionError(refused.message());
@@ -182,23 +182,23 @@ abstract class OneOfThreeBrokers {
                         List.of(new ConfigEdit.Put(KeptImage.WINDOW, "0"))));
     }
 
-    void create(String name, TopicId id, List<List<Integer>> assignments) {
+    protected void create(String name, TopicId id, List<List<Integer>> assignments) {
         submit(new MetadataCommand.CreateTopic(name, id, -1, -1, assignments, Map.of()));
         act();
     }
 
     /** Waits until the newest image is acted on. */
-    void act() {
+    protected void act() {
         MetadataImage image = metadata.image();
         reconciler.published(image);
         reconciler.actedOn(image.appliedIndex()).join();
     }
 
-    Partition hosted(TopicPartition name) {
+    protected Partition hosted(TopicPartition name) {
         return Objects.requireNonNull(hosted.find(name), name + " is not hosted");
     }
 
-    void append(int epoch) {
+    protected void append(int epoch) {
         RecordBatchBuilder builder = new RecordBatchBuilder(100, 1000);
         builder.reset(Codec.NONE);
         builder.appendValue(1, new byte[] {1}, 0, 1);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.security.Security;
 import io.mlog.config.BrokerConfig;
-import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.Unused;
+import io.mlog.schemas.feature.RegistryRoutes;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.metrics.Metrics;
 import io.mlog.services.metrics.RequestMetrics;

@@ -5,7 +5,7 @@ import io.mlog.config.RemoteSettings;
 import io.mlog.config.SchemaSettings;
 import io.mlog.config.SettingValues;
 import io.mlog.features.FeatureContext;
-import io.mlog.features.schemas.RestoredSchemaIds;
+import io.mlog.schemas.feature.RestoredSchemaIds;
 import io.mlog.services.Feature;
 import io.mlog.services.runtime.ScheduledTimer;
 import io.mlog.services.runtime.Workers;

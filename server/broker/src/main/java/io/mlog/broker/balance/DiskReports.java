@@ -1,0 +1,12 @@
+package io.mlog.broker.balance;
+
+import io.mlog.core.metadata.balance.DiskReport;
+import io.mlog.core.metadata.image.BrokerImage;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks brokers for their disk use. */
+@FunctionalInterface
+public interface DiskReports {
+    /** Does not block. The result may fail, or never complete. */
+    CompletableFuture<DiskReport> ask(BrokerImage broker, boolean withReplicas);
+}

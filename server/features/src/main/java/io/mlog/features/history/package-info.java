@@ -1,8 +1,0 @@
-/**
- * The measurements of the last hour and day, which the console draws. Only the broker's wiring
- * imports this package.
- */
-@NullMarked
-package io.mlog.features.history;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Connects the schema registry to its topic and to the other brokers. Only the broker's start
- * imports it.
- */
-@NullMarked
-package io.mlog.features.schemas;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Lists, undeletes and discards kept data on behalf of a client, together with all brokers. */
-@NullMarked
-package io.mlog.features.undelete;
-
-import org.jspecify.annotations.NullMarked;
