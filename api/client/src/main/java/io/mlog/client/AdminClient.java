@@ -573,7 +573,7 @@ public final class AdminClient implements AutoCloseable {
     public List<PartitionOffset> setOffsets(String group, List<PartitionOffset> offsets) {
         List<PartitionOffset> before = new ArrayList<>();
         for (List<PartitionOffset> some : Chunks.of(offsets, SetOffsets.MAX_OFFSETS)) {
-            before.addAll(call(new SetOffsets.Request(group, some, false)).before());
+            before.addAll(call(new SetOffsets.Request(group, some, false, false)).before());
         }
         return before;
     }
@@ -637,6 +637,7 @@ public final class AdminClient implements AutoCloseable {
                         OptionalLong.of(offset),
                         Optional.empty(),
                         0,
+                        false,
                         false);
         return call(request).entry();
     }

@@ -131,9 +131,16 @@ class AdminClientTest {
                         0,
                         List.of(),
                         List.of(),
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of(),
+                        List.of());
         return new DescribeTopic.Response(
-                "__consumer_offsets", new TopicId(1, 2), 1, List.of(), List.of(partition));
+                "__consumer_offsets",
+                new TopicId(1, 2),
+                1,
+                List.of(),
+                List.of(partition),
+                Optional.empty());
     }
 
     private static DescribeCluster.Response cluster(HostPort... nodes) {
@@ -154,6 +161,7 @@ class AdminClientTest {
                                         OptionalLong.empty(),
                                         Optional.empty()))
                         .toList(),
-                new DescribeCluster.Raft(Optional.empty(), 1, List.of()));
+                new DescribeCluster.Raft(Optional.empty(), 1, List.of()),
+                Optional.empty());
     }
 }

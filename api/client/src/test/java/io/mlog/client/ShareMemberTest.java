@@ -258,7 +258,12 @@ class ShareMemberTest {
         }
         return new FakeBroker.Verdict.Answer(
                 new DescribeTopic.Response(
-                        "jobs", ID, 1, List.of(), List.of(ledBy(0, first), ledBy(1, second))));
+                        "jobs",
+                        ID,
+                        1,
+                        List.of(),
+                        List.of(ledBy(0, first), ledBy(1, second)),
+                        Optional.empty()));
     }
 
     private static DescribeTopic.Partition ledBy(int partition, FakeBroker leader) {
@@ -270,6 +275,7 @@ class ShareMemberTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 List.of());
     }
 }

@@ -29,11 +29,6 @@ public final class DescribeCluster {
             nodes = List.copyOf(nodes);
         }
 
-        /** A cluster without a name. */
-        public Response(String clusterId, List<Node> nodes, Raft raft) {
-            this(clusterId, nodes, raft, Optional.empty());
-        }
-
         /** Returns the cluster's name, or its ID if it has no name. */
         public String displayName() {
             return clusterName.orElse(clusterId);

@@ -98,11 +98,5 @@ public final class DescribeDeliveries {
             int deliveryCount,
             Optional<String> memberId,
             long lockRemainingMs,
-            @OmitDefault long retryInMs) {
-        /** A record that is not waiting. */
-        public Unfinished(
-                long offset, int deliveryCount, Optional<String> memberId, long lockRemainingMs) {
-            this(offset, deliveryCount, memberId, lockRemainingMs, 0);
-        }
-    }
+            @OmitDefault long retryInMs) {}
 }

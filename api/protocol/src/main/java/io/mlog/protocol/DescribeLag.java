@@ -26,11 +26,6 @@ public final class DescribeLag {
     @Requires.Nothing("The handler omits what the caller may not see.")
     public record Request(@Default List<PartitionOffset> offsets, @OmitDefault boolean recordsOnly)
             implements RpcRequest<Response> {
-        /** Requests the lag in records and in time. */
-        public Request(List<PartitionOffset> offsets) {
-            this(offsets, false);
-        }
-
         public Request {
             offsets = List.copyOf(offsets);
             Range.check(

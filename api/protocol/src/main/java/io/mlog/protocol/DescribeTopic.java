@@ -47,16 +47,6 @@ public final class DescribeTopic {
             configs = List.copyOf(configs);
             partitions = List.copyOf(partitions);
         }
-
-        /** A topic that is not part of a cluster link. */
-        public Response(
-                String topic,
-                TopicId topicId,
-                int replicas,
-                List<Config> configs,
-                List<Partition> partitions) {
-            this(topic, topicId, replicas, configs, partitions, Optional.empty());
-        }
     }
 
     /**
@@ -104,40 +94,6 @@ public final class DescribeTopic {
             isr = List.copyOf(isr);
             candidates = List.copyOf(candidates);
             gaps = List.copyOf(gaps);
-        }
-
-        /** A partition that was never restored. */
-        public Partition(
-                int partition,
-                Optional<String> leaderNodeId,
-                Optional<HostPort> leaderAddr,
-                int leaderEpoch,
-                List<String> replicas,
-                List<String> isr,
-                Optional<Log> log,
-                List<Candidate> candidates) {
-            this(
-                    partition,
-                    leaderNodeId,
-                    leaderAddr,
-                    leaderEpoch,
-                    replicas,
-                    isr,
-                    log,
-                    candidates,
-                    List.of());
-        }
-
-        /** A partition with a leader. */
-        public Partition(
-                int partition,
-                Optional<String> leaderNodeId,
-                Optional<HostPort> leaderAddr,
-                int leaderEpoch,
-                List<String> replicas,
-                List<String> isr,
-                Optional<Log> log) {
-            this(partition, leaderNodeId, leaderAddr, leaderEpoch, replicas, isr, log, List.of());
         }
     }
 
@@ -202,63 +158,6 @@ public final class DescribeTopic {
             followers = List.copyOf(followers);
             refusals = List.copyOf(refusals);
             openTransactions = List.copyOf(openTransactions);
-        }
-
-        /** A log that does not use the remote store. */
-        public Log(
-                long logStartOffset,
-                long highWatermark,
-                long logEndOffset,
-                long flushedOffset,
-                long sizeBytes,
-                int segments,
-                List<Follower> followers,
-                boolean online,
-                Optional<String> problem,
-                List<Refusals> refusals,
-                OptionalLong lastStableOffset,
-                List<OpenTransaction> openTransactions) {
-            this(
-                    logStartOffset,
-                    highWatermark,
-                    logEndOffset,
-                    flushedOffset,
-                    sizeBytes,
-                    segments,
-                    followers,
-                    online,
-                    problem,
-                    refusals,
-                    lastStableOffset,
-                    openTransactions,
-                    Optional.empty());
-        }
-
-        /** A log without transactions. */
-        public Log(
-                long logStartOffset,
-                long highWatermark,
-                long logEndOffset,
-                long flushedOffset,
-                long sizeBytes,
-                int segments,
-                List<Follower> followers,
-                boolean online,
-                Optional<String> problem,
-                List<Refusals> refusals) {
-            this(
-                    logStartOffset,
-                    highWatermark,
-                    logEndOffset,
-                    flushedOffset,
-                    sizeBytes,
-                    segments,
-                    followers,
-                    online,
-                    problem,
-                    refusals,
-                    OptionalLong.empty(),
-                    List.of());
         }
 
         /** Whether a transaction holds the last stable offset below the high watermark. */

@@ -41,17 +41,6 @@ public final class Fetch {
             Range.check("maxWaitMs", maxWaitMs, 0, Range.MAX_WAIT_MS);
         }
 
-        /** Creates a request with {@code read_committed} isolation. */
-        public Request(
-                String topic,
-                int partition,
-                OptionalLong offset,
-                Optional<String> consumerId,
-                int maxWaitMs,
-                boolean allowFollower) {
-            this(topic, partition, offset, consumerId, maxWaitMs, allowFollower, false);
-        }
-
         @Override
         public void authorize(AccessCheck access) {
             access.require(Operation.READ, ResourceType.TOPIC, topic);

@@ -39,10 +39,5 @@ public final class FetchOffset {
      * @param metadata present if it was requested, unless the broker runs release 0.2.0 or earlier
      */
     public record Response(@NullIfEmpty OptionalLong offset, Optional<String> metadata)
-            implements RpcResponse {
-        /** Creates a result without metadata. */
-        public Response(OptionalLong offset) {
-            this(offset, Optional.empty());
-        }
-    }
+            implements RpcResponse {}
 }

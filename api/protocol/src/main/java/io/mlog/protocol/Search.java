@@ -87,11 +87,6 @@ public final class Search {
             @OmitDefault boolean oldestFirst,
             @OmitDefault boolean extended)
             implements RpcResponse {
-        /** Creates a response with the newest records first. */
-        public Response(List<Match> matches, List<Span> rest) {
-            this(matches, rest, false, false);
-        }
-
         public Response {
             matches = List.copyOf(matches);
             rest = List.copyOf(rest);

@@ -38,11 +38,6 @@ public final class SetOffsets {
                     "field 'offsets' has %s elements, but must have between 1 and %s"
                             .formatted(offsets.size(), MAX_OFFSETS));
         }
-
-        /** Creates a request that leaves the type of a new group to its configs. */
-        public Request(String group, List<PartitionOffset> offsets, boolean dryRun) {
-            this(group, offsets, dryRun, false);
-        }
     }
 
     /**

@@ -118,7 +118,7 @@ final class LagAndVolumeTest {
 
         assertThat(
                         broker.inspections
-                                .lag(new DescribeLag.Request(List.of(at(0, 0))), denied)
+                                .lag(new DescribeLag.Request(List.of(at(0, 0)), false), denied)
                                 .join()
                                 .lags())
                 .isEmpty();

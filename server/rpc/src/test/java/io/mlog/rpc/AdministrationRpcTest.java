@@ -268,13 +268,13 @@ class AdministrationRpcTest {
     void committedOffsetsAreKeptByConsumer() throws Exception {
         create("orders", 1);
         assertThat(rpc.call(new FetchOffset.Request("orders", 0, "me")))
-                .isEqualTo(new FetchOffset.Response(OptionalLong.empty()));
+                .isEqualTo(new FetchOffset.Response(OptionalLong.empty(), Optional.empty()));
 
         assertThat(rpc.call(new CommitOffset.Request("orders", 0, "me", 12)))
                 .isEqualTo(new CommitOffset.Response(true));
 
         assertThat(rpc.call(new FetchOffset.Request("orders", 0, "me")))
-                .isEqualTo(new FetchOffset.Response(OptionalLong.of(12)));
+                .isEqualTo(new FetchOffset.Response(OptionalLong.of(12), Optional.empty()));
         assertRefused(
                 rpc.call(new CommitOffset.Request("orders", 5, "me", 12)),
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

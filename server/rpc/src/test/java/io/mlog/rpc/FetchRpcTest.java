@@ -75,7 +75,7 @@ class FetchRpcTest {
     }
 
     private static Fetch.Request one(OptionalLong offset, Optional<String> consumer, int waitMs) {
-        return new Fetch.Request("t", 0, offset, consumer, waitMs, false);
+        return new Fetch.Request("t", 0, offset, consumer, waitMs, false, false);
     }
 
     @ParameterizedTest

@@ -262,7 +262,7 @@ final class GroupLags {
         Map<PartitionOffset, DescribeLag.Lag> known = new HashMap<>();
         for (List<PartitionOffset> some :
                 Chunks.of(offsets.distinct().toList(), DescribeLag.MAX_OFFSETS)) {
-            nodes.ask(new DescribeLag.Request(some))
+            nodes.ask(new DescribeLag.Request(some, false))
                     .values()
                     .forEach(answer -> answer.lags().forEach(lag -> known.put(lag.at(), lag)));
         }

@@ -92,7 +92,8 @@ class HoldingTransactionsTest {
                                                 "c",
                                                 List.of(node),
                                                 new DescribeCluster.Raft(
-                                                        Optional.empty(), 1, List.of()));
+                                                        Optional.empty(), 1, List.of()),
+                                                Optional.empty());
                                 case ListTransactions.Request _ ->
                                         new ListTransactions.Response(
                                                 List.of(status("Ongoing", ORDERS)), 0, ALL);
@@ -191,7 +192,8 @@ class HoldingTransactionsTest {
                         Optional.empty(),
                         List.of(),
                         OptionalLong.of(4),
-                        open);
+                        open,
+                        Optional.empty());
         List<String> nodes = List.of("node-1");
         return new DescribeTopic.Response(
                 name,
@@ -206,6 +208,9 @@ class HoldingTransactionsTest {
                                 0,
                                 nodes,
                                 nodes,
-                                Optional.of(log))));
+                                Optional.of(log),
+                                List.of(),
+                                List.of())),
+                Optional.empty());
     }
 }

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 /** What a look into the cluster says when a broker answers only in part. */
 class InspectorTest {
     private static final Search.Span ALL = new Search.Span(0, 0, 10, OptionalLong.empty());
-    private static final Search.Response NOT_LED = new Search.Response(List.of(), List.of());
+    private static final Search.Response NOT_LED =
+            new Search.Response(List.of(), List.of(), false, false);
 
     private final FakeBroker broker = new FakeBroker(new FakeLogs());
     private final AdminClient admin =
@@ -50,7 +51,7 @@ class InspectorTest {
         answer(_ ->
                 broker.received(Search.Request.class).size() == 1
                         ? NOT_LED
-                        : new Search.Response(List.of(), List.of(rest)));
+                        : new Search.Response(List.of(), List.of(rest), false, false));
 
         SearchProgress search = step();
 
@@ -113,7 +114,8 @@ class InspectorTest {
                 new DescribeCluster.Response(
                         "cluster",
                         List.of(node),
-                        new DescribeCluster.Raft(Optional.of("node-1"), 1, List.of("node-1")));
+                        new DescribeCluster.Raft(Optional.of("node-1"), 1, List.of("node-1")),
+                        Optional.empty());
         broker.script(request ->
                 new FakeBroker.Verdict.Answer(
                         request instanceof DescribeCluster.Request

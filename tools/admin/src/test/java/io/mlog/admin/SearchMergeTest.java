@@ -49,7 +49,7 @@ class SearchMergeTest {
                         request(Optional.empty(), DataFormat.AUTO, "a"))) {
             Search.Response old = answer(0, 0, 7);
             Search.Response upgraded = new Search.Response(old.matches(), old.rest(), false, true);
-            Search.Response oldFollower = new Search.Response(List.of(), List.of());
+            Search.Response oldFollower = new Search.Response(List.of(), List.of(), false, false);
 
             assertThatThrownBy(() -> new SearchMerge(List.of(upgraded, answer(1, 0)), request))
                     .hasMessageContaining("upgrade all brokers");
@@ -100,6 +100,8 @@ class SearchMergeTest {
                                         Optional.empty(),
                                         List.of()))
                         .toList(),
-                List.of(new Search.Span(partition, 0, stoppedAt, OptionalLong.of(stoppedAt))));
+                List.of(new Search.Span(partition, 0, stoppedAt, OptionalLong.of(stoppedAt))),
+                false,
+                false);
     }
 }

@@ -163,7 +163,8 @@ class ShareQueryTest {
                     new DescribeCluster.Response(
                             "cluster",
                             List.of(node(1, broker.address()), node(2, broken.address())),
-                            new DescribeCluster.Raft(Optional.of("node-1"), 1, List.of("node-1")));
+                            new DescribeCluster.Raft(Optional.of("node-1"), 1, List.of("node-1")),
+                            Optional.empty());
             case DescribeGroup.Request _ ->
                     new DescribeGroup.Response(
                             "workers", "node-1", "share", "Empty", "share", 3, "simple", List.of(),
@@ -225,12 +226,21 @@ class ShareQueryTest {
                         partition(0, Optional.of("node-1")),
                         partition(1, Optional.of("node-1")),
                         partition(2, Optional.of("node-2")),
-                        partition(3, Optional.empty())));
+                        partition(3, Optional.empty())),
+                Optional.empty());
     }
 
     private static DescribeTopic.Partition partition(int number, Optional<String> leader) {
         return new DescribeTopic.Partition(
-                number, leader, Optional.empty(), 1, List.of(), List.of(), Optional.empty());
+                number,
+                leader,
+                Optional.empty(),
+                1,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                List.of());
     }
 
     private static RpcResponse configs(Map<String, String> values) {

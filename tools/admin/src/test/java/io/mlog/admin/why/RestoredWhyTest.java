@@ -6,6 +6,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.protocol.DescribeTopic;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** A partition with 10 records before the gap of a restore, and 5 after it. */
@@ -21,7 +22,10 @@ class RestoredWhyTest {
                     List.of(new DescribeTopic.Follower("n2", false, 7, 0)),
                     true,
                     Optional.of("corrupt"),
-                    List.of());
+                    List.of(),
+                    OptionalLong.empty(),
+                    List.of(),
+                    Optional.empty());
 
     @Test
     void theCostOfAnElectionLeavesOutTheGap() {

@@ -432,10 +432,10 @@ class ShareWhyTest {
     }
 
     private static Unfinished held(long offset, int count, String holder) {
-        return new Unfinished(offset, count, Optional.of(holder), 12_000);
+        return new Unfinished(offset, count, Optional.of(holder), 12_000, 0);
     }
 
     private static Unfinished free(long offset, int count) {
-        return new Unfinished(offset, count, Optional.empty(), 0);
+        return new Unfinished(offset, count, Optional.empty(), 0, 0);
     }
 }

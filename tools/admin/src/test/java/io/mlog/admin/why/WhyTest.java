@@ -58,7 +58,19 @@ class WhyTest {
     void nothingIsSaidOfTheRecordsOfALogThatIsOffline() {
         DescribeTopic.Log offline =
                 new DescribeTopic.Log(
-                        0, 0, 0, 0, 0, 0, List.of(), false, Optional.of("no space"), List.of());
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        List.of(),
+                        false,
+                        Optional.of("no space"),
+                        List.of(),
+                        OptionalLong.empty(),
+                        List.of(),
+                        Optional.empty());
 
         assertThat(partition(led("n1", List.of("n1"), offline), cluster()))
                 .contains("The partition's log is offline: no space.")
@@ -76,7 +88,9 @@ class WhyTest {
                         7,
                         List.of("n1", "n2"),
                         single.isr(),
-                        single.log());
+                        single.log(),
+                        List.of(),
+                        List.of());
 
         assertThat(partition(single, cluster())).noneMatch(line -> line.contains("are rejected"));
         assertThat(partition(oneOfTwo, cluster()))
@@ -108,7 +122,19 @@ class WhyTest {
     void theLeadersOwnDiskCanHoldTheHighWatermarkBack() {
         DescribeTopic.Log log =
                 new DescribeTopic.Log(
-                        0, 10, 15, 10, 1, 1, List.of(), true, Optional.empty(), List.of());
+                        0,
+                        10,
+                        15,
+                        10,
+                        1,
+                        1,
+                        List.of(),
+                        true,
+                        Optional.empty(),
+                        List.of(),
+                        OptionalLong.empty(),
+                        List.of(),
+                        Optional.empty());
 
         assertThat(partition(led("n1", List.of("n1"), log), cluster()))
                 .anyMatch(line ->
@@ -131,7 +157,10 @@ class WhyTest {
                                 new DescribeTopic.Follower("n3", false, 9, 1)),
                         true,
                         Optional.of("damaged at offset 4"),
-                        List.of());
+                        List.of(),
+                        OptionalLong.empty(),
+                        List.of(),
+                        Optional.empty());
         DescribeTopic.Partition alone =
                 new DescribeTopic.Partition(
                         0,
@@ -140,7 +169,9 @@ class WhyTest {
                         7,
                         List.of("n1", "n2", "n3"),
                         List.of("n1"),
-                        Optional.of(damaged));
+                        Optional.of(damaged),
+                        List.of(),
+                        List.of());
 
         assertThat(partition(alone, cluster()))
                 .contains(
@@ -162,7 +193,9 @@ class WhyTest {
                         List.of("n1", "n2", "n3"),
                         List.of("n1"),
                         Optional.of(
-                                log(15, 15, new DescribeTopic.Follower("n3", false, 100, 65_000))));
+                                log(15, 15, new DescribeTopic.Follower("n3", false, 100, 65_000))),
+                        List.of(),
+                        List.of());
 
         assertThat(partition(partition, cluster("n2", "failed")))
                 .contains(
@@ -184,7 +217,9 @@ class WhyTest {
                         7,
                         List.of("n1", "n2"),
                         List.of("n1"),
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of(),
+                        List.of());
 
         assertThat(partition(partition, cluster("n1", "failed")))
                 .anyMatch(line -> line.startsWith("orders-0 has no leader"))
@@ -211,7 +246,8 @@ class WhyTest {
                                 has("n1", new DescribeTopic.Extent(6, 10, 40, 40)),
                                 has("n2", new DescribeTopic.Extent(6, 10, 35, 50)),
                                 new DescribeTopic.Candidate("n3", true, true, Optional.empty()),
-                                new DescribeTopic.Candidate("n4", false, false, Optional.empty())));
+                                new DescribeTopic.Candidate("n4", false, false, Optional.empty())),
+                        List.of());
 
         assertThat(partition(partition, cluster("n3", "failed")))
                 .contains(
@@ -240,7 +276,9 @@ class WhyTest {
                         7,
                         List.of("n1", "n2"),
                         List.of("n1", "n2"),
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of(),
+                        List.of());
 
         assertThat(Why.topic(topic(2, partition), cluster(), List.of(), NOW_MS).getFirst())
                 .endsWith("1 partition needs attention.");
@@ -264,7 +302,10 @@ class WhyTest {
                         List.of(
                                 new DescribeTopic.Refusals(
                                         "NOT_ENOUGH_REPLICAS", 312, NOW_MS - 400, "too few"),
-                                new DescribeTopic.Refusals("DISK_FULL", 1, 0, "full")));
+                                new DescribeTopic.Refusals("DISK_FULL", 1, 0, "full")),
+                        OptionalLong.empty(),
+                        List.of(),
+                        Optional.empty());
 
         assertThat(partition(led("n1", List.of("n1"), log), cluster()))
                 .contains(
@@ -419,7 +460,8 @@ class WhyTest {
                 TopicId.ZERO,
                 replicas,
                 List.of(new DescribeTopic.Config("min.insync.replicas", Optional.of("2"), "topic")),
-                List.of(partitions));
+                List.of(partitions),
+                Optional.empty());
     }
 
     private static DescribeTopic.Partition led(
@@ -431,7 +473,9 @@ class WhyTest {
                 7,
                 replicas,
                 replicas,
-                Optional.of(log));
+                Optional.of(log),
+                List.of(),
+                List.of());
     }
 
     private static DescribeTopic.Log log(
@@ -446,7 +490,10 @@ class WhyTest {
                 Arrays.asList(followers),
                 true,
                 Optional.empty(),
-                List.of());
+                List.of(),
+                OptionalLong.empty(),
+                List.of(),
+                Optional.empty());
     }
 
     /** Three nodes that are up and know of no problem, but for those given as name and state. */
@@ -475,7 +522,8 @@ class WhyTest {
                                         OptionalLong.empty(),
                                         id.equals("n2") ? second : Optional.of(List.of())))
                         .toList(),
-                new DescribeCluster.Raft(Optional.of("n1"), 1, List.of("n1")));
+                new DescribeCluster.Raft(Optional.of("n1"), 1, List.of("n1")),
+                Optional.empty());
     }
 
     private static DescribeGroup.Response group(

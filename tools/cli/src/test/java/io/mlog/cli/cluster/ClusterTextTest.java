@@ -100,6 +100,7 @@ final class ClusterTextTest {
                                 outOfSync,
                                 OptionalLong.of(17),
                                 Optional.empty())),
-                new DescribeCluster.Raft(leader, 7, List.of("node-1", "node-2")));
+                new DescribeCluster.Raft(leader, 7, List.of("node-1", "node-2")),
+                Optional.empty());
     }
 }

@@ -32,7 +32,7 @@ class ShareTextTest {
                     8,
                     Optional.empty(),
                     List.of(
-                            new Unfinished(17, 4, Optional.of("m\033"), 11_200),
+                            new Unfinished(17, 4, Optional.of("m\033"), 11_200, 0),
                             new Unfinished(19, 2, Optional.empty(), 0, 4_500)),
                     1,
                     20,

@@ -26,7 +26,15 @@ final class PurgeTest {
     private static DescribeTopic.Response linked(boolean writable, Optional<String> leader) {
         DescribeTopic.Partition partition =
                 new DescribeTopic.Partition(
-                        0, leader, Optional.empty(), 0, List.of(), List.of(), Optional.empty());
+                        0,
+                        leader,
+                        Optional.empty(),
+                        0,
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of());
         return new DescribeTopic.Response(
                 "t",
                 TopicId.ZERO,

@@ -37,7 +37,10 @@ final class TopicTextTest {
                                                                     "node-2", true, 4, 7)),
                                                     true,
                                                     Optional.empty(),
-                                                    List.of()))),
+                                                    List.of(),
+                                                    OptionalLong.empty(),
+                                                    List.of(),
+                                                    Optional.empty()))),
                             partition(
                                     1,
                                     Optional.of(
@@ -51,8 +54,12 @@ final class TopicTextTest {
                                                     List.of(),
                                                     false,
                                                     Optional.of("fsync \"failed\""),
-                                                    List.of()))),
-                            partition(2, Optional.empty())));
+                                                    List.of(),
+                                                    OptionalLong.empty(),
+                                                    List.of(),
+                                                    Optional.empty()))),
+                            partition(2, Optional.empty())),
+                    Optional.empty());
 
     @Test
     void creationSaysWhatWasMade() {
@@ -106,7 +113,9 @@ final class TopicTextTest {
                 7,
                 List.of("node-1"),
                 List.of("node-1"),
-                log);
+                log,
+                List.of(),
+                List.of());
     }
 
     @Test
@@ -131,7 +140,12 @@ final class TopicTextTest {
                         Optional.of(remote));
         DescribeTopic.Response tiered =
                 new DescribeTopic.Response(
-                        "orders", ID, 1, List.of(), List.of(partition(0, Optional.of(log))));
+                        "orders",
+                        ID,
+                        1,
+                        List.of(),
+                        List.of(partition(0, Optional.of(log))),
+                        Optional.empty());
 
         assertThat(TopicText.describe(tiered, false))
                 .containsPattern(
