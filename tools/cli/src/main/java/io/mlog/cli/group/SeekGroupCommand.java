@@ -1,13 +1,10 @@
 package io.mlog.cli.group;
 
 import io.mlog.admin.SeekPlan;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
-import io.mlog.client.AdminClient;
 import io.mlog.client.StartAt;
 import io.mlog.model.Plural;
 import io.mlog.model.ReplayGroups;
@@ -22,15 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Sets the offsets of a group without members. */
 @Command(
@@ -49,11 +43,8 @@ import picocli.CommandLine.Spec;
             "  mlog group seek billing --topic orders --partition 0 --offset 42",
             "  mlog group seek reports --topic orders --end"
         })
-final class SeekGroupCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
+final class SeekGroupCommand extends ConfirmedCommand {
     @Mixin private GroupOption group = new GroupOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--topic",
@@ -74,12 +65,6 @@ final class SeekGroupCommand implements Callable<Integer> {
 
     @Option(names = "--dry-run", description = "Show the new offsets, but do not commit them.")
     private boolean dryRun;
-
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description = "Output format (default: plain). json prints one object per partition.")
-    private Output output = Output.PLAIN;
 
     /** The new place; one of these. */
     private static final class Where {
@@ -124,7 +109,7 @@ final class SeekGroupCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    protected int run() {
         String name = group.name();
         if (topic.isEmpty() && !partitions.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--partition requires --topic");
@@ -132,34 +117,29 @@ final class SeekGroupCommand implements Callable<Integer> {
         if (where.offset.filter(offset -> offset < 0).isPresent()) {
             throw new ParameterException(spec.commandLine(), "--offset must not be negative");
         }
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            SeekPlan plan = SeekPlan.of(admin, name, topic, Set.copyOf(partitions), where.chosen());
-            confirmation.warn(ReplayGroups.warnings(name));
-            if (!dryRun) {
-                plan.moves()
-                        .forEach(move ->
-                                confirmation.about().topic(admin, move.partition().topic()));
-                if (!confirmation.askIfInteractive(
-                        connect,
-                        admin,
-                        "This resets the offsets of group %s in %s."
-                                .formatted(name, Plural.of(plan.moves().size(), "partition")))) {
-                    return 1;
-                }
-                if (confirmation.isInteractive(connect)) {
-                    plan = withPresentOffsets(admin, plan);
-                }
-                plan.carryOut(admin);
+        SeekPlan plan = SeekPlan.of(admin(), name, topic, Set.copyOf(partitions), where.chosen());
+        confirmation.warn(ReplayGroups.warnings(name));
+        if (!dryRun) {
+            plan.moves()
+                    .forEach(move -> confirmation.about().topic(admin(), move.partition().topic()));
+            if (!confirmIfInteractive(
+                    "This resets the offsets of group %s in %s."
+                            .formatted(name, Plural.of(plan.moves().size(), "partition")))) {
+                return 1;
             }
-            print(plan);
+            if (confirmation.isInteractive(connect)) {
+                plan = withPresentOffsets(plan);
+            }
+            plan.carryOut(admin());
         }
+        print(plan);
         return 0;
     }
 
     /** The group may have moved while the question was open. */
-    private SeekPlan withPresentOffsets(AdminClient admin, SeekPlan shown) {
+    private SeekPlan withPresentOffsets(SeekPlan shown) {
         Map<TopicPartition, OptionalLong> present =
-                SeekPlan.of(admin, shown.group(), topic, Set.copyOf(partitions), where.chosen())
+                SeekPlan.of(admin(), shown.group(), topic, Set.copyOf(partitions), where.chosen())
                         .moves()
                         .stream()
                         .collect(Collectors.toMap(SeekPlan.Move::partition, SeekPlan.Move::from));
@@ -177,7 +157,7 @@ final class SeekGroupCommand implements Callable<Integer> {
 
     private void print(SeekPlan plan) {
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case PLAIN -> {
                 out.print(table(plan));
                 out.println(

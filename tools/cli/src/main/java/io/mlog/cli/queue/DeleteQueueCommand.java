@@ -5,9 +5,7 @@ import io.mlog.admin.PendingDeadLetters;
 import io.mlog.admin.why.GroupLag;
 import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.apply.Resources;
-import io.mlog.cli.terminal.Confirmation;
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.ConfirmedCommand;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
@@ -27,14 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Deletes a queue's share group, and the topics that nothing else needs. */
 @Command(
@@ -46,12 +41,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog queue delete jobs --dry-run", "  mlog queue delete jobs --yes"})
-final class DeleteQueueCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
+final class DeleteQueueCommand extends ConfirmedCommand {
     @Mixin private QueueOption name = new QueueOption();
-    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(names = "--dry-run", description = "List what would be deleted, and change nothing.")
     private boolean dryRun;
@@ -64,60 +55,58 @@ final class DeleteQueueCommand implements Callable<Integer> {
             boolean hasPending) {}
 
     @Override
-    public Integer call() {
+    protected int run() {
         name.check();
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            Queue queue = name.queue(admin);
-            Plan plan = plan(admin, queue);
-            List<Change> deletions =
-                    plan.topics.stream()
-                            .map(topic -> Change.of(Action.DELETE_TOPIC, topic, Map.of()))
-                            .toList();
-            Changes.run(admin, deletions, true);
-            say("This deletes the share group %s with its configs.".formatted(queue.group()));
-            plan.groups.stream()
-                    .skip(1)
-                    .forEach(group ->
-                            say(
-                                    "This deletes the group %s, which records the replays."
-                                            .formatted(group)));
-            plan.topics.forEach(topic -> say("This deletes the topic %s.".formatted(topic)));
-            plan.kept.forEach(
-                    (topic, why) -> say("The topic %s is kept, because %s.".formatted(topic, why)));
-            if (plan.hasPending) {
-                say(
-                        "The config %s is kept, because it protects the pending dead letters."
-                                .formatted(DeadLetterConfigs.TOPIC));
-            }
-            if (!plan.topics.isEmpty()) {
-                confirmation.warn(new LossCheck(admin).ofDeletion(plan.topics, false));
-            }
-            if (!dryRun) {
-                confirmation.about().topics(admin, plan.topics);
-                if (!confirmation.ask(connect, admin)) {
-                    return 1;
-                }
-                // The question may have been open for a long time.
-                if (!plan(admin, name.queue(admin)).equals(plan)) {
-                    throw new MlogException(
-                            ErrorCode.INVALID_REQUEST,
-                            "the queue has changed meanwhile, so nothing was deleted: run the command again");
-                }
-                delete(admin, queue.group(), plan, deletions);
-            }
-            output.tell(
-                    dryRun
-                            ? "nothing was changed: this was a dry run"
-                            : "deleted the queue " + queue.group(),
-                    "group",
-                    queue.group(),
-                    "deleted",
-                    !dryRun,
-                    "topics",
-                    plan.topics,
-                    "keptTopics",
-                    plan.kept);
+        Queue queue = name.queue(admin());
+        Plan plan = plan(admin(), queue);
+        List<Change> deletions =
+                plan.topics.stream()
+                        .map(topic -> Change.of(Action.DELETE_TOPIC, topic, Map.of()))
+                        .toList();
+        Changes.run(admin(), deletions, true);
+        say("This deletes the share group %s with its configs.".formatted(queue.group()));
+        plan.groups.stream()
+                .skip(1)
+                .forEach(group ->
+                        say(
+                                "This deletes the group %s, which records the replays."
+                                        .formatted(group)));
+        plan.topics.forEach(topic -> say("This deletes the topic %s.".formatted(topic)));
+        plan.kept.forEach(
+                (topic, why) -> say("The topic %s is kept, because %s.".formatted(topic, why)));
+        if (plan.hasPending) {
+            say(
+                    "The config %s is kept, because it protects the pending dead letters."
+                            .formatted(DeadLetterConfigs.TOPIC));
         }
+        if (!plan.topics.isEmpty()) {
+            confirmation.warn(new LossCheck(admin()).ofDeletion(plan.topics, false));
+        }
+        if (!dryRun) {
+            confirmation.about().topics(admin(), plan.topics);
+            if (!confirm()) {
+                return 1;
+            }
+            // The question may have been open for a long time.
+            if (!plan(admin(), name.queue(admin())).equals(plan)) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "the queue has changed meanwhile, so nothing was deleted: run the command again");
+            }
+            delete(admin(), queue.group(), plan, deletions);
+        }
+        output.tell(
+                dryRun
+                        ? "nothing was changed: this was a dry run"
+                        : "deleted the queue " + queue.group(),
+                "group",
+                queue.group(),
+                "deleted",
+                !dryRun,
+                "topics",
+                plan.topics,
+                "keptTopics",
+                plan.kept);
         return 0;
     }
 
