@@ -31,7 +31,7 @@ export function Decommission({ broker: { id: node, addr }, leaving, onClose }) {
   // Only a dialog that was opened to begin the decommissioning may begin it, and only once.
   const [finishing] = useState(leaving);
   const request = { node, fewer: fewer ? 1 : '', resume: finishing || progress ? 1 : '' };
-  const show = next => setState({ progress: next ?? { node, phase: 'CANCELLED' } });
+  const show = next => setState({ progress: next ?? { node, phase: 'CANCELLED', partitions: 0 } });
   const left = progress?.phase === 'LEFT';
   const running = progress && !left && progress.phase !== 'CANCELLED';
   useEffect(() => {
