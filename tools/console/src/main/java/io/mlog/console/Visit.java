@@ -82,7 +82,7 @@ final class Visit {
     Look look(Supplier<List<DescribeLoad.Topic>> present) {
         return visitor.look.get(before -> {
             List<DescribeLoad.Topic> topics = memory.complete(present);
-            long nowMs = Kept.risingMs();
+            long nowMs = CachedResult.risingMs();
             return new Look(
                     topics,
                     before.filter(last -> nowMs - last.atMs <= MAX_RATE_MS)

@@ -11,9 +11,9 @@ import java.util.function.Function;
 
 /** What the requests of one sender share: recent results and clients. Any thread. */
 final class Visitor {
-    final Kept<Visit.Look> look = new Kept<>();
-    final Kept<ClusterViews.Overview> overview = new Kept<>();
-    final Kept<GroupList<GroupLag>> lags = new Kept<>();
+    final CachedResult<Visit.Look> look = new CachedResult<>();
+    final CachedResult<ClusterViews.Overview> overview = new CachedResult<>();
+    final CachedResult<GroupList<GroupLag>> lags = new CachedResult<>();
 
     private final ClientPool.Entry clients;
     private final Map<Integer, ConsoleMemory.Account> accountsByClient = new ConcurrentHashMap<>();

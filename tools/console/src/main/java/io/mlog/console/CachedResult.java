@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A result that serves one visitor's pages for a second, or longer if it was expensive. Any thread;
  * the monitor is held while the result is made.
  */
-final class Kept<T> {
+final class CachedResult<T> {
     private static final long MIN_KEEP_MS = 1000;
     private static final long MAX_KEEP_MS = 5000;
 
