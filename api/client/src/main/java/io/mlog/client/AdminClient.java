@@ -170,7 +170,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Deletes a topic with all its records. */
     public void deleteTopic(String topic) {
-        call(new DeleteTopic.Request(topic));
+        call(new DeleteTopic.Request(topic, Optional.empty()));
     }
 
     /**
@@ -379,7 +379,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws io.mlog.model.MlogException INVALID_TXN_STATE if no transaction is ongoing
      */
     public void abortTransaction(String transactionalId) {
-        call(new AbortTransaction.Request(transactionalId));
+        call(new AbortTransaction.Request(transactionalId, OptionalLong.empty()));
     }
 
     /**

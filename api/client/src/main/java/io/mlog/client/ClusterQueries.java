@@ -150,7 +150,8 @@ public final class ClusterQueries {
                 lags.containsKey(node.id())
                         ? OptionalLong.of(lags.get(node.id()))
                         : OptionalLong.empty(),
-                Optional.ofNullable(problems.get(node.id())));
+                Optional.ofNullable(problems.get(node.id())),
+                node.leaving());
     }
 
     /**

@@ -159,7 +159,8 @@ class AdminClientTest {
                                         0,
                                         0,
                                         OptionalLong.empty(),
-                                        Optional.empty()))
+                                        Optional.empty(),
+                                        false))
                         .toList(),
                 new DescribeCluster.Raft(Optional.empty(), 1, List.of()),
                 Optional.empty());

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.Operation;
+import java.util.OptionalLong;
 
 /**
  * Aborts the ongoing transaction of a transactional ID in all its partitions, as if it had timed
@@ -9,10 +10,16 @@ import io.mlog.model.Operation;
 public final class AbortTransaction {
     private AbortTransaction() {}
 
-    /** The request. */
+    /**
+     * The request.
+     *
+     * @param startMs the start of the intended transaction, as DescribeTransaction returns it. If
+     *     that transaction has ended, the request fails with INVALID_TXN_STATE.
+     */
     @Sent(to = Destination.ANY_BROKER, impact = Impact.CHANGE)
     @Requires.TransactionalId(Operation.WRITE)
-    public record Request(String transactionalId) implements RpcRequest<Response> {}
+    public record Request(String transactionalId, OptionalLong startMs)
+            implements RpcRequest<Response> {}
 
     /**
      * The coordinator has decided to abort the transaction.

@@ -51,6 +51,7 @@ public final class DescribeCluster {
      *     responding broker; empty if it follows none of them
      * @param problems the problems that the broker reports; empty if it was not queried or did not
      *     respond
+     * @param leaving whether the broker is being decommissioned
      */
     public record Node(
             String id,
@@ -63,7 +64,8 @@ public final class DescribeCluster {
             @Default int leads,
             @Default int outOfSync,
             OptionalLong lag,
-            @RejectNull Optional<List<String>> problems) {
+            @RejectNull Optional<List<String>> problems,
+            @OmitDefault boolean leaving) {
         public Node {
             roles = List.copyOf(roles);
             problems = problems.map(List::copyOf);

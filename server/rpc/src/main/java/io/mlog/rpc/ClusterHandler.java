@@ -183,7 +183,8 @@ final class ClusterHandler {
                 lag,
                 broker.id() == services.broker().brokerId()
                         ? Optional.of(problems(caller))
-                        : Optional.empty());
+                        : Optional.empty(),
+                broker.leaving());
     }
 
     private String state(BrokerImage broker) {

@@ -11,6 +11,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicId;
 import io.mlog.protocol.AlterResources;
 import io.mlog.protocol.AlterResources.Change;
 import io.mlog.protocol.AlterResources.Failure;
@@ -89,7 +90,8 @@ final class ResourceChanges {
                             new AlterTopic.Request(name, change.partitions(), change.configs()),
                             topics,
                             validateOnly);
-            case DELETE_TOPIC -> validateOnly ? checkDeletion(name, caller) : topics.delete(name);
+            case DELETE_TOPIC ->
+                    validateOnly ? checkDeletion(name, caller) : topics.delete(name, TopicId.ZERO);
             case ALTER_CONFIGS ->
                     services.configs()
                             .changeBy(

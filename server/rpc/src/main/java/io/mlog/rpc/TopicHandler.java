@@ -10,6 +10,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.CreateTopic;
@@ -85,7 +86,9 @@ final class TopicHandler {
 
     void delete(DeleteTopic.Request request, Call call) {
         call.answerWhenDone(
-                services.topics().by(call.caller()).delete(request.topic()),
+                services.topics()
+                        .by(call.caller())
+                        .delete(request.topic(), request.topicId().orElse(TopicId.ZERO)),
                 _ -> new DeleteTopic.Response(request.topic()));
     }
 

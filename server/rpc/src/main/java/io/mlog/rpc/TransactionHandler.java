@@ -138,7 +138,7 @@ final class TransactionHandler {
                 call,
                 () ->
                         call.answerWhenDone(
-                                services.transactions().abort(id),
+                                services.transactions().abort(id, request.startMs()),
                                 _ -> new AbortTransaction.Response(true)));
     }
 

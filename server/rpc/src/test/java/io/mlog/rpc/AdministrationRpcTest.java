@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
+import io.mlog.model.TopicId;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AwaitMetadata;
 import io.mlog.protocol.CommitOffset;
@@ -78,10 +79,14 @@ class AdministrationRpcTest {
                 .containsExactly("elsewhere", "orders");
         assertThat(listed.topics().getLast().partitions()).isEqualTo(2);
 
-        assertThat(rpc.call(new DeleteTopic.Request("orders")))
+        assertRefused(
+                rpc.call(new DeleteTopic.Request("orders", Optional.of(new TopicId(7, 7)))),
+                ErrorCode.UNKNOWN_TOPIC_ID);
+        assertThat(rpc.call(new DeleteTopic.Request("orders", Optional.empty())))
                 .isEqualTo(new DeleteTopic.Response("orders"));
         assertRefused(
-                rpc.call(new DeleteTopic.Request("orders")), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+                rpc.call(new DeleteTopic.Request("orders", Optional.empty())),
+                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test
@@ -129,7 +134,7 @@ class AdministrationRpcTest {
     void aTopicThatAnotherBrokerHasJustCreatedIsKnown() throws Exception {
         assertThat(rpc.call(new FindTopicLeader.Request("created-elsewhere", 0)))
                 .isEqualTo(new FindTopicLeader.Response("node-2", new HostPort("10.0.0.2", 9094)));
-        rpc.call(new DeleteTopic.Request("created-elsewhere"));
+        rpc.call(new DeleteTopic.Request("created-elsewhere", Optional.empty()));
         assertThat(rpc.call(new DescribeTopic.Request("created-elsewhere", false)))
                 .isInstanceOf(DescribeTopic.Response.class);
     }
@@ -216,7 +221,8 @@ class AdministrationRpcTest {
                                 0,
                                 0,
                                 OptionalLong.empty(),
-                                Optional.of(List.of())),
+                                Optional.of(List.of()),
+                                false),
                         new DescribeCluster.Node(
                                 "node-2",
                                 2,
@@ -228,7 +234,8 @@ class AdministrationRpcTest {
                                 1,
                                 0,
                                 OptionalLong.of(3),
-                                Optional.empty()));
+                                Optional.empty(),
+                                false));
         assertThat(cluster.raft())
                 .isEqualTo(new DescribeCluster.Raft(Optional.of("node-1"), 4, List.of("node-1")));
     }
@@ -340,7 +347,7 @@ class AdministrationRpcTest {
     @Test
     void requestsAreCountedByType() throws Exception {
         rpc.call(new ListTopics.Request());
-        rpc.call(new DeleteTopic.Request("nowhere"));
+        rpc.call(new DeleteTopic.Request("nowhere", Optional.empty()));
         rpc.callText("{}");
 
         assertThat(rpc.requests.of("json", "ListTopics").count()).isEqualTo(1);

@@ -7,6 +7,7 @@ import io.mlog.protocol.AbortTransaction;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.ErrorResponse;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class TransactionRpcTest {
@@ -16,7 +17,9 @@ class TransactionRpcTest {
             assertThat(
                             List.of(
                                     rpc.call(new DescribeTransaction.Request("till")),
-                                    rpc.call(new AbortTransaction.Request("till"))))
+                                    rpc.call(
+                                            new AbortTransaction.Request(
+                                                    "till", OptionalLong.empty()))))
                     .extracting(each -> ((ErrorResponse) each).code())
                     .containsOnly(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -113,8 +114,8 @@ public final class TransactionCoordinator {
         return inTurn(() -> runnerOf(producer.transactionalId()).end(producer, commit, version));
     }
 
-    public CompletableFuture<Void> abort(String id) {
-        return inTurn(() -> runnerOf(id).abort(id).thenRun(() -> {}));
+    public CompletableFuture<Void> abort(String id, OptionalLong startMs) {
+        return inTurn(() -> runnerOf(id).abort(id, startMs).thenRun(() -> {}));
     }
 
     public CompletableFuture<Transaction> describe(String id) {

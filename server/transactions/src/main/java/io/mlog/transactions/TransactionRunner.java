@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -272,8 +273,13 @@ final class TransactionRunner implements PartitionLoad.Target {
                 : step;
     }
 
-    CompletableFuture<ProducerIdentity> abort(String id) {
-        return ask(id, () -> machine.abort(id, nowMs()))
+    CompletableFuture<ProducerIdentity> abort(String id, OptionalLong startMs) {
+        return ask(
+                        id,
+                        () ->
+                                startMs.isPresent()
+                                        ? machine.abortIfBegunAt(id, startMs.getAsLong(), nowMs())
+                                        : machine.abort(id, nowMs()))
                 .thenCompose(next -> afterMarkers(id, next));
     }
 

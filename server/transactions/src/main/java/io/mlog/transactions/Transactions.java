@@ -19,6 +19,7 @@ import io.mlog.services.transactions.MarkerCommand;
 import io.mlog.services.transactions.ProducerIdentity;
 import io.mlog.services.transactions.TransactionService;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -112,8 +113,8 @@ public final class Transactions implements TransactionService {
     }
 
     @Override
-    public CompletableFuture<Void> abort(String transactionalId) {
-        return coordinator.abort(transactionalId);
+    public CompletableFuture<Void> abort(String transactionalId, OptionalLong startMs) {
+        return coordinator.abort(transactionalId, startMs);
     }
 
     @Override

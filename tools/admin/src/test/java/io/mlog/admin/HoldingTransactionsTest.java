@@ -83,7 +83,8 @@ class HoldingTransactionsTest {
                             0,
                             0,
                             OptionalLong.empty(),
-                            Optional.of(List.of()));
+                            Optional.of(List.of()),
+                            false);
             broker.script(request ->
                     new FakeBroker.Verdict.Answer(
                             switch (request) {

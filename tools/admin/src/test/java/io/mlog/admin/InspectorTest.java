@@ -109,7 +109,8 @@ class InspectorTest {
                         1,
                         0,
                         OptionalLong.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        false);
         DescribeCluster.Response cluster =
                 new DescribeCluster.Response(
                         "cluster",

@@ -265,6 +265,7 @@ class ShareQueryTest {
                 1,
                 0,
                 OptionalLong.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 }

@@ -40,7 +40,9 @@ final class Commands {
 
     /** A config without a value goes back to its default. */
     static String alterTopic(Visit visit, Query query) {
-        requireShownTopic(visit, query);
+        shownTopic(query)
+                .ifPresent(
+                        id -> new SameObject(visit.admin()).requireTopic(query.text("topic"), id));
         Map<String, Optional<String>> configs = new HashMap<>();
         configs(query)
                 .forEach((name, value) ->
@@ -53,25 +55,27 @@ final class Commands {
     }
 
     /** The parameter {@code identity} is the ID of the topic that the dialog has previewed. */
-    private static void requireShownTopic(Visit visit, Query query) {
-        Optional<TopicId> shown;
+    private static Optional<TopicId> shownTopic(Query query) {
         try {
-            shown = query.optional("identity").map(TopicId::parse);
+            return query.optional("identity").map(TopicId::parse);
         } catch (IllegalArgumentException e) {
             throw Query.refusal("invalid identity: " + e.getMessage());
         }
-        shown.ifPresent(id -> new SameObject(visit.admin()).requireTopic(query.text("topic"), id));
     }
 
     static String deleteTopic(Visit visit, Query query) {
-        requireShownTopic(visit, query);
         String topic = query.text("topic");
-        visit.admin().deleteTopic(topic);
+        shownTopic(query)
+                .ifPresentOrElse(
+                        id -> new SameObject(visit.admin()).deleteTopic(topic, id),
+                        () -> visit.admin().deleteTopic(topic));
         return topic;
     }
 
     static long deleteRecords(Visit visit, Query query) {
-        requireShownTopic(visit, query);
+        shownTopic(query)
+                .ifPresent(
+                        id -> new SameObject(visit.admin()).requireTopic(query.text("topic"), id));
         return visit.inspect()
                 .deletingRecords(
                         query.partition().topic(),

@@ -8,6 +8,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.topics.ConfigChange;
 import io.mlog.services.topics.ConfigNames;
@@ -117,13 +118,13 @@ public final class ClientTopics implements TopicService {
     }
 
     @Override
-    public CompletableFuture<Void> delete(String topic) {
+    public CompletableFuture<Void> delete(String topic, TopicId expectedId) {
         return unlessInternal(
                 topic,
                 topic.equals(InternalTopics.CONSUMER_OFFSETS)
                         ? "it cannot be deleted; delete groups instead"
                         : "it cannot be deleted",
-                () -> topics.delete(topic));
+                () -> topics.delete(topic, expectedId));
     }
 
     @Override

@@ -229,8 +229,8 @@ public final class MetadataTopics implements TopicService {
     }
 
     @Override
-    public CompletableFuture<Void> delete(String topic) {
-        return run(new MetadataCommand.DeleteTopic(topic, TopicId.ZERO), false)
+    public CompletableFuture<Void> delete(String topic, TopicId expectedId) {
+        return run(new MetadataCommand.DeleteTopic(topic, expectedId), false)
                 .thenApply(deleted -> null);
     }
 

@@ -12,6 +12,7 @@ import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.RpcResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,7 +52,7 @@ final class AwaitRecordsTest {
             produce(other, "a");
             assertThat(consumer.ask(await(false, 0, List.of()))).isEqualTo(ready());
 
-            other.ask(new DeleteTopic.Request("b"));
+            other.ask(new DeleteTopic.Request("b", Optional.empty()));
             assertThat(consumer.ask(await(false, WAIT_MS, List.of())))
                     .isEqualTo(ready(new TopicPartition("b", 0)));
             assertRejected(

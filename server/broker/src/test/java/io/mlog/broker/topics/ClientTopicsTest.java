@@ -257,7 +257,7 @@ class ClientTopicsTest {
         }
 
         @Override
-        public CompletableFuture<Void> delete(String topic) {
+        public CompletableFuture<Void> delete(String topic, TopicId expectedId) {
             return note("deletes", topic).thenApply(gone -> null);
         }
 

@@ -106,6 +106,11 @@ final class Refusals {
                 "is in state " + current.state().kafkaName() + ": there is nothing to " + verb);
     }
 
+    static Step ended(String id) {
+        return about(
+                id, ErrorCode.INVALID_TXN_STATE, "was not aborted: this transaction has ended");
+    }
+
     private static String owner(Transaction current, TransactionalProducer asker) {
         return "belongs to "
                 + name(current.producerId(), current.epoch())

@@ -204,6 +204,16 @@ public final class TransactionMachine {
                 : Refusals.wrongState(current, "complete");
     }
 
+    /** Aborts the ongoing transaction only if it is the one that began at {@code startMs}. */
+    public Step abortIfBegunAt(String id, long startMs, long nowMs) {
+        Transaction current = isBusy(id) ? null : table.find(id);
+        return current != null
+                        && (current.state() != TransactionState.ONGOING
+                                || current.startMs() != startMs)
+                ? Refusals.ended(id)
+                : abort(id, nowMs);
+    }
+
     /** Aborts an ongoing transaction under a raised epoch, for its time-out or an operator. */
     public Step abort(String id, long nowMs) {
         if (isBusy(id)) {

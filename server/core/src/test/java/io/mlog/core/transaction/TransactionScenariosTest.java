@@ -22,6 +22,19 @@ final class TransactionScenariosTest {
     private final Coordinator open = Coordinator.in(TransactionState.ONGOING, 5);
     private final Coordinator last = Coordinator.in(TransactionState.ONGOING, 32766);
 
+    @Test
+    void anOperatorAbortsOnlyTheTransactionThatWasShown() {
+        open.commit(open.end(7, 5, true, V2));
+        open.commit(open.complete());
+        assertThat(told(open.machine.abortIfBegunAt(ID, 0, 40))).isEqualTo("INVALID_TXN_STATE");
+        open.nowMs = 50;
+        open.commit(open.add(7, 6, ORDERS));
+        open.machine.supply(100);
+
+        assertThat(told(open.machine.abortIfBegunAt(ID, 0, 60))).isEqualTo("INVALID_TXN_STATE");
+        assertThat(told(open.machine.abortIfBegunAt(ID, 50, 60))).startsWith("PREPARE_ABORT");
+    }
+
     /** KAFKA-14402. */
     @Test
     void aLateBatchOfVersion1BeginsNoTransaction() {

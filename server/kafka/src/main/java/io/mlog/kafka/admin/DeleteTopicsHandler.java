@@ -61,7 +61,8 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                     ServiceFutures.settleChange(
                             () -> {
                                 budget.take();
-                                return topics.by(call.caller()).delete(target.existing());
+                                return topics.by(call.caller())
+                                        .delete(target.existing(), target.expectedId());
                             },
                             done -> target.result(),
                             refusal ->
@@ -99,24 +100,25 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
      * @param name null when neither the client nor the metadata has one
      * @param id zero when unknown
      * @param both whether the client gave name and id
+     * @param expectedId the id that the client gave; zero if it gave only a name
      */
-    private record Target(@Nullable String name, TopicId id, boolean both) {
+    private record Target(@Nullable String name, TopicId id, boolean both, TopicId expectedId) {
         static Target byName(String name, MetadataImage image, Predicate<TopicImage> seen) {
             TopicId id = image.topic(name).filter(seen).map(TopicImage::id).orElse(TopicId.ZERO);
-            return new Target(name, id, false);
+            return new Target(name, id, false, TopicId.ZERO);
         }
 
         static Target of(DeleteTopicState topic, MetadataImage image, Predicate<TopicImage> seen) {
             TopicId id = TopicIds.of(topic.topicId());
             if (id.equals(TopicId.ZERO)) {
                 return topic.name() == null
-                        ? new Target(null, id, false)
+                        ? new Target(null, id, false, id)
                         : byName(topic.name(), image, seen);
             }
             String name = image.topic(id).filter(seen).map(TopicImage::name).orElse(null);
             return topic.name() == null
-                    ? new Target(name, id, false)
-                    : new Target(topic.name(), id, true);
+                    ? new Target(name, id, false, id)
+                    : new Target(topic.name(), id, true, id);
         }
 
         /** The name to delete; the service checks whether the topic exists. */

@@ -5,6 +5,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicId;
 import io.mlog.services.security.Caller;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +79,9 @@ public record TopicChanges(TopicService topics, Caller caller) {
                 creating(NewTopic.withDefaults(name), () -> topics.ensureExists(name)));
     }
 
-    public CompletableFuture<?> delete(String name) {
+    public CompletableFuture<?> delete(String name, TopicId expectedId) {
         caller.requireClusterOrTopic(Operation.DELETE, name);
-        return audited("delete", name, false, topics.delete(name));
+        return audited("delete", name, false, topics.delete(name, expectedId));
     }
 
     public CompletableFuture<TopicImage> createPartitions(

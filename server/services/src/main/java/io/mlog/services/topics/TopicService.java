@@ -2,6 +2,7 @@ package io.mlog.services.topics;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.security.Caller;
 import java.util.List;
@@ -56,7 +57,15 @@ public interface TopicService {
     CompletableFuture<TopicImage> ensureExists(String topic);
 
     /** Deletes a topic with all its records. */
-    CompletableFuture<Void> delete(String topic);
+    default CompletableFuture<Void> delete(String topic) {
+        return delete(topic, TopicId.ZERO);
+    }
+
+    /**
+     * The same, but fails with UNKNOWN_TOPIC_ID if the topic has another ID and this one is not
+     * zero.
+     */
+    CompletableFuture<Void> delete(String topic, TopicId expectedId);
 
     /**
      * Raises the number of partitions to {@code total}.

@@ -5,6 +5,7 @@ import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.TopicPartition;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -40,8 +41,12 @@ public interface TransactionService {
     CompletableFuture<ProducerIdentity> end(
             TransactionalProducer producer, boolean commit, TransactionVersion version);
 
-    /** Aborts the open transaction for an operator, as its time-out would. */
-    CompletableFuture<Void> abort(String transactionalId);
+    /**
+     * Aborts the open transaction for an operator, as its time-out would.
+     *
+     * @param startMs if present, no transaction with another start is aborted
+     */
+    CompletableFuture<Void> abort(String transactionalId, OptionalLong startMs);
 
     /** Writes a marker to a partition that this broker leads; completes when it is committed. */
     CompletableFuture<Void> write(MarkerCommand marker);

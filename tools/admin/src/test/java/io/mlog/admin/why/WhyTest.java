@@ -520,7 +520,8 @@ class WhyTest {
                                         1,
                                         0,
                                         OptionalLong.empty(),
-                                        id.equals("n2") ? second : Optional.of(List.of())))
+                                        id.equals("n2") ? second : Optional.of(List.of()),
+                                        false))
                         .toList(),
                 new DescribeCluster.Raft(Optional.of("n1"), 1, List.of("n1")),
                 Optional.empty());

@@ -38,6 +38,7 @@ final class ClusterJson {
         object.put("brokerId", node.brokerId());
         object.put("addr", node.addr());
         object.put("state", node.state());
+        object.put("leaving", node.leaving());
         object.put("version", node.version());
         object.put("roles", node.roles());
         object.put("replicas", node.replicas());

@@ -29,7 +29,7 @@ public final class ClusterText {
                     node.id(),
                     node.brokerId(),
                     node.addr(),
-                    node.state(),
+                    state(node),
                     String.join(",", node.roles()),
                     node.replicas(),
                     node.leads(),
@@ -72,5 +72,12 @@ public final class ClusterText {
                                 .map(problem -> Printable.of(node.id() + ": " + problem) + "\n")
                                 .collect(Collectors.joining()))
                 .orElse(Printable.of(node.id()) + " did not report its health\n");
+    }
+
+    private static String state(DescribeCluster.Node node) {
+        if (!node.leaving()) {
+            return node.state();
+        }
+        return node.state().equals("up") ? "leaving" : node.state() + ",leaving";
     }
 }

@@ -26,6 +26,37 @@ final class ClusterTextTest {
     }
 
     @Test
+    void aBrokerThatIsBeingDecommissionedIsNotShownAsUp() {
+        var leaving =
+                new DescribeCluster.Response(
+                        "c1",
+                        List.of(leaving("node-1", "up"), leaving("node-2", "failed")),
+                        new DescribeCluster.Raft(Optional.of("node-1"), 7, List.of("node-1")),
+                        Optional.empty());
+
+        assertThat(ClusterText.describe(leaving))
+                .contains(" leaving ", " failed,leaving ")
+                .doesNotContain(" up");
+        assertThat(ClusterJson.of(leaving)).contains("\"state\":\"up\",\"leaving\":true");
+    }
+
+    private static DescribeCluster.Node leaving(String id, String state) {
+        return new DescribeCluster.Node(
+                id,
+                1,
+                new HostPort("127.0.0.1", 9094),
+                state,
+                "0.1.0",
+                List.of("broker"),
+                0,
+                0,
+                0,
+                OptionalLong.empty(),
+                Optional.of(List.of()),
+                true);
+    }
+
+    @Test
     void aClusterInOrderSaysSo() {
         assertThat(ClusterText.describe(cluster(Optional.of("node-1"), 0)))
                 .endsWith("\nall replicas are in sync\n");
@@ -87,7 +118,8 @@ final class ClusterTextTest {
                                 3,
                                 0,
                                 OptionalLong.empty(),
-                                said),
+                                said,
+                                false),
                         new DescribeCluster.Node(
                                 "node-2",
                                 2,
@@ -99,7 +131,8 @@ final class ClusterTextTest {
                                 0,
                                 outOfSync,
                                 OptionalLong.of(17),
-                                Optional.empty())),
+                                Optional.empty(),
+                                false)),
                 new DescribeCluster.Raft(leader, 7, List.of("node-1", "node-2")),
                 Optional.empty());
     }
