@@ -2,7 +2,7 @@ package io.mlog.config;
 
 import static io.mlog.config.SecurityConfig.refuseIf;
 
-import io.mlog.protocol.oauth.ProviderHttp;
+import io.mlog.protocol.oauth.ProviderUrls;
 import io.mlog.services.text.Redaction;
 import java.io.File;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ public record TokenConfig(
                 issuer.isEmpty() || audience.isEmpty(),
                 "oauth-issuer and oauth-audience must be set together: otherwise tokens issued for other services would be accepted");
         refuseIf(
-                !ProviderHttp.isSecure(issuer.get())
+                !ProviderUrls.isSecure(issuer.get())
                         && (keys.isEmpty() || values.find(IdentitySettings.CLIENT_ID).isPresent()),
                 "oauth-issuer must be an https URL, at which the broker discovers the provider, unless oauth-keys is set and oauth-client-id is not");
         List<Issuer> issuers = new ArrayList<>();
@@ -146,7 +146,7 @@ public record TokenConfig(
         for (String other : values.find(IdentitySettings.OTHER_ISSUERS).orElse(List.of())) {
             String[] parts = other.split("=", 2);
             refuseIf(
-                    !ProviderHttp.isSecure(parts[1])
+                    !ProviderUrls.isSecure(parts[1])
                             || issuers.stream().anyMatch(known -> known.name().equals(parts[1])),
                     "the issuer %s in oauth-other-issuers must have an https URL that no other issuer has"
                             .formatted(parts[0]));

@@ -234,27 +234,19 @@ final class SettingValuesTest {
     }
 
     private static final Map<Setting<?>, String> OF_OWN_FORM =
-            Map.of(
-                    Settings.CREATE_TOPICS,
-                    "orders:6,prices",
-                    RemoteSettings.ENCRYPTION,
-                    "aws:kms",
-                    SecuritySettings.LISTENER_PROTOCOLS,
-                    "A:SSL,B:PLAINTEXT",
-                    SecuritySettings.JAAS_USERS,
-                    "user_ann=secret",
-                    SecuritySettings.HTTP_ORIGINS,
-                    "https://app.test",
-                    SecuritySettings.HTTP_URLS,
-                    "https://ops.test/mlog",
-                    IdentitySettings.OTHER_ISSUERS,
-                    "partner=https://login.test",
-                    IdentitySettings.KUBERNETES_API,
-                    "https://api.test",
-                    IdentitySettings.KERBEROS_PRINCIPAL,
-                    "kafka/log1@TEST",
-                    IdentitySettings.LINK_TOKEN_ENDPOINTS,
-                    "https://login.test/token");
+            Map.ofEntries(
+                    Map.entry(Settings.CREATE_TOPICS, "orders:6,prices"),
+                    Map.entry(RemoteSettings.ENCRYPTION, "aws:kms"),
+                    Map.entry(SecuritySettings.LISTENER_PROTOCOLS, "A:SSL,B:PLAINTEXT"),
+                    Map.entry(SecuritySettings.JAAS_USERS, "user_ann=secret"),
+                    Map.entry(SecuritySettings.HTTP_ORIGINS, "https://app.test"),
+                    Map.entry(SecuritySettings.HTTP_URLS, "https://ops.test/mlog"),
+                    Map.entry(IdentitySettings.OTHER_ISSUERS, "partner=https://login.test"),
+                    Map.entry(IdentitySettings.KUBERNETES_API, "https://api.test"),
+                    Map.entry(IdentitySettings.KERBEROS_PRINCIPAL, "kafka/log1@TEST"),
+                    Map.entry(IdentitySettings.LINK_TOKEN_ENDPOINTS, "https://login.test/token"),
+                    Map.entry(IdentitySettings.GROUPS_SEPARATOR, ";"),
+                    Map.entry(IdentitySettings.PARAMETERS, "audience=mlog"));
 
     /** A value that is allowed and not the default. */
     private static String anotherValue(Setting<?> setting) {

@@ -31,7 +31,7 @@ public record Provider(String issuer, Map<String, String> endpoints, boolean tak
 
     /** Requests the document of an issuer, which must name that issuer. Blocks. */
     public static Provider discover(ProviderHttp http, String issuer) throws IOException {
-        if (!ProviderHttp.isSecure(issuer)) {
+        if (!ProviderUrls.isSecure(issuer)) {
             throw new IOException("the issuer is not an https URL");
         }
         Provider found = read(http, issuer, Optional.empty());
@@ -72,7 +72,7 @@ public record Provider(String issuer, Map<String, String> endpoints, boolean tak
         for (String name : ENDPOINTS) {
             if (document.get(name) instanceof String endpoint
                     && endpoint.length() <= MAX_URL_CHARS
-                    && ProviderHttp.isSecure(endpoint)) {
+                    && ProviderUrls.isSecure(endpoint)) {
                 endpoints.put(name, endpoint);
             }
         }

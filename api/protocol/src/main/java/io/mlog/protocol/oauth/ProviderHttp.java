@@ -93,15 +93,6 @@ public final class ProviderHttp {
         }
     }
 
-    /**
-     * Whether the URL has HTTPS or a loopback address, so that nobody on the network can read or
-     * change it.
-     */
-    public static boolean isSecure(String url) {
-        return url.matches(
-                "(?i)https://[!-~]+|http://(localhost|127\\.0\\.0\\.1)(:\\d+)?(/[!-~]*)?");
-    }
-
     /** Returns the body. A request with an Authorization header follows no redirect. */
     public String get(String url, Optional<String> authorization) throws IOException {
         return send(url, authorization, null);

@@ -2,7 +2,7 @@ package io.mlog.links.source;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.oauth.ProviderHttp;
+import io.mlog.protocol.oauth.ProviderUrls;
 import io.mlog.protocol.tls.Pem;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -105,7 +105,7 @@ public record SourceProperties(Map<String, String> values) {
                                 .formatted(name, MECHANISM));
             }
             require(
-                    !oauth || ProviderHttp.isSecure(values.getOrDefault(TOKEN_ENDPOINT, "")),
+                    !oauth || ProviderUrls.isSecure(values.getOrDefault(TOKEN_ENDPOINT, "")),
                     TOKEN_ENDPOINT + " must be an https URL");
             require(
                     values.getOrDefault(EXTENSIONS, "a=b")
