@@ -2,7 +2,9 @@ package io.mlog.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.ReplicaLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import java.util.List;
@@ -145,7 +147,21 @@ final class PlacementTest {
 
     @Test
     void anUncleanElectionIsForPartitionsWithoutALeader() {
-        led("orders", List.of(9, 7), PartitionImage.NO_LEADER, List.of(9));
+        led(
+                "orders",
+                new PartitionImage(
+                        0,
+                        List.of(9, 7),
+                        List.of(9),
+                        PartitionImage.NO_LEADER,
+                        3,
+                        0,
+                        List.of(),
+                        List.of(),
+                        null,
+                        List.of(),
+                        List.of(new ReplicaLog(7, 2, 0, 10, 10)),
+                        AssignmentOrigin.CLUSTER));
         ElectLeadersRequestData unclean =
                 Requests.electLeaders("orders", 0).setElectionType((byte) 1);
 
@@ -160,14 +176,13 @@ final class PlacementTest {
     }
 
     private void led(String topic, List<Integer> replicas, int leader, List<Integer> isr) {
+        led(topic, new PartitionImage(0, replicas, isr, leader, 3, 0));
+    }
+
+    private void led(String topic, PartitionImage partition) {
         TopicImage added = kafka.topics.add(topic, 1);
         kafka.topics.byName.put(
-                topic,
-                new TopicImage(
-                        topic,
-                        added.id(),
-                        List.of(new PartitionImage(0, replicas, isr, leader, 3, 0)),
-                        Map.of()));
+                topic, new TopicImage(topic, added.id(), List.of(partition), Map.of()));
     }
 
     private ReassignablePartitionResponse reassign(

@@ -274,7 +274,7 @@ class ShareRequestsTest {
     }
 
     @Test
-    void aReleaseWithADelayIsRejectedWhileOlderBrokersCouldReadItsState() throws IOException {
+    void aReleaseWithADelayReachesThePartition() throws IOException {
         var offsets =
                 new ShareAcknowledge.Offsets(
                         0, 0, ShareAcknowledge.Action.RELEASE, false, OptionalInt.of(1));
@@ -282,8 +282,11 @@ class ShareRequestsTest {
                 new ShareAcknowledge.Partition("jobs", 0, Optional.empty(), List.of(offsets));
         rpc.send(new ShareAcknowledge.Request("workers", "m", List.of(partition)));
 
-        assertThat(acknowledgeError()).contains(ErrorCode.INVALID_CONFIG);
-        assertThat(rpc.acknowledged).isEmpty();
+        assertThat(acknowledgeError()).isEmpty();
+        assertThat(rpc.acknowledged)
+                .singleElement()
+                .extracting(Acknowledgement::delayMs)
+                .isEqualTo(1);
     }
 
     private void accept(long offset, TopicId id) throws IOException {
