@@ -7,6 +7,8 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.KeptImage;
 import io.mlog.core.metadata.image.KeptTopic;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.fixtures.FakeCaller;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One broker's view of the metadata, which a test changes directly, and its other parts. */
 public final class TestBroker {
@@ -50,12 +53,13 @@ public final class TestBroker {
     private final Map<String, TopicImage> topics = new HashMap<>();
     private final Map<ConfigOwner, Map<String, String>> configs = new HashMap<>();
     private final Map<TopicId, KeptTopic> kept = new HashMap<>();
+    public final Map<String, MissedOffsets> missed = new HashMap<>();
     private final Map<Integer, BrokerImage> brokers = new HashMap<>();
 
     /** While it is incomplete, this broker lags behind the metadata log. */
     public CompletableFuture<Boolean> caughtUp = CompletableFuture.completedFuture(true);
 
-    private int level = 1;
+    private int level = MetadataLevel.OLDEST;
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     public TestBroker(int id) {
@@ -140,6 +144,12 @@ public final class TestBroker {
         publish();
     }
 
+    private CompletableFuture<?> storeMissed(String group, @Nullable MissedOffsets offsets) {
+        missed.compute(group, (_, _) -> offsets);
+        publish();
+        return CompletableFuture.completedFuture(true);
+    }
+
     private void publish() {
         Map<TopicId, String> names = new HashMap<>();
         topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
@@ -161,7 +171,7 @@ public final class TestBroker {
                         image.remote(),
                         image.schemaIds(),
                         image.loweredMinIsr(),
-                        image.missedOffsets(),
+                        Map.copyOf(missed),
                         image.defaults(),
                         image.links(),
                         KeptImage.of(kept, Map.of(), Map.of()));
@@ -210,9 +220,7 @@ public final class TestBroker {
                                 image.topic(InternalTopics.SHARE_GROUP_STATE).orElseThrow()),
                 (broker, lane, frame) -> peers.exchange(broker, lane, frame),
                 () -> rules,
-                (_, _) -> {
-                    throw new AssertionError("this metadata version cannot store a loss");
-                },
+                this::storeMissed,
                 new Users(),
                 timer,
                 () -> Instant.ofEpochMilli(timer.nowMs()),

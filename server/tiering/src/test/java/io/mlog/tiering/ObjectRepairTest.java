@@ -104,7 +104,7 @@ class ObjectRepairTest {
     @CsvSource({
         "flipped, IN_SYNC",
         "flipped, OUT_OF_SYNC",
-        "flipped, SAVED",
+        "flipped, SET_ASIDE",
         "truncated, IN_SYNC",
         "deleted, IN_SYNC"
     })

@@ -166,12 +166,14 @@ abstract class DeliveryScene {
     /** The sentences of the findings about groups. */
     String findings() {
         StringBuilder all = new StringBuilder();
-        deliveries.report(
+        var report =
                 (FindingReport)
                         Proxy.newProxyInstance(
                                 FindingReport.class.getClassLoader(),
                                 new Class<?>[] {FindingReport.class},
-                                (_, _, arguments) -> all.append(arguments[3])));
+                                (_, _, arguments) -> all.append(arguments[3]));
+        deliveries.report(report);
+        broker.missed.forEach((group, offsets) -> MissedRecords.report(group, offsets, report));
         return all.toString();
     }
 
