@@ -89,7 +89,7 @@ final class ConfirmationsTest {
     }
 
     @Test
-    void theWayBackOfAResetHasTheOffsetThatWasReplaced() throws Exception {
+    void theRollbackOfAResetHasTheOffsetThatWasReplaced() throws Exception {
         TopicPartition partition = new TopicPartition("mails", 0);
         recreate("mails");
         admin.commitOffset("mailer", partition, 9);
