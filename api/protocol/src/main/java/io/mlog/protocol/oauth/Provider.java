@@ -14,7 +14,7 @@ import net.minidev.json.JSONObject;
 
 /**
  * The endpoints in an issuer's OpenID Connect discovery document. Each is {@link
- * ProviderHttp#isSecure secure}.
+ * ProviderUrls#isSecure secure}.
  *
  * @param takesBasic whether the token endpoint accepts a client secret in the Authorization header
  */
