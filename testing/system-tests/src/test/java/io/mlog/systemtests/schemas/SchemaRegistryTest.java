@@ -74,12 +74,10 @@ class SchemaRegistryTest {
                             "plain",
                             List.of(admin.fetch(new TopicPartition("plain", 0), 0).orElseThrow()));
             broker.http("/metrics");
+            // The package feature starts the registry on first use.
             assertThat(Files.readString(classes))
-                    .doesNotContain(
-                            "io.mlog.schemas.",
-                            "io.mlog.formats.",
-                            "io.mlog.rest.",
-                            "jackson.databind");
+                    .doesNotContainPattern("io\\.mlog\\.schemas\\.(?!feature\\.)")
+                    .doesNotContain("io.mlog.formats.", "io.mlog.rest.", "jackson.databind");
             assertThat(broker.threadNames()).doesNotContain("mlog-schemas");
 
             assertThat(id(registry.register(broker, "kept", "AVRO", fixed(1)))).isEqualTo(1);
