@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -22,7 +22,7 @@ final class Ledger {
     static final int MAX_RECORD_BYTES = 400;
 
     private final Map<Long, Sent> byId = new LinkedHashMap<>();
-    private final SortedMap<Long, Sent> byOffset = new TreeMap<>();
+    private final NavigableMap<Long, Sent> byOffset = new TreeMap<>();
 
     /** Whether only the latest record of each key must stay. */
     boolean compacted;
@@ -87,7 +87,7 @@ final class Ledger {
      * @param end the end of the partition at that time
      * @param committedOnly whether it used {@code read_committed}
      */
-    record Read(SortedMap<Long, Long> ids, long from, long end, boolean committedOnly) {}
+    record Read(NavigableMap<Long, Long> ids, long from, long end, boolean committedOnly) {}
 
     Sent send(long id, String key, long timestamp, Outcome outcome) {
         Sent sent = new Sent(id, key, timestamp, outcome, byId.size());

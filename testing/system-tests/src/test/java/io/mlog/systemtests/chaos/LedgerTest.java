@@ -9,7 +9,7 @@ import io.mlog.systemtests.chaos.Ledger.Sent;
 import io.mlog.systemtests.history.Violation;
 import io.mlog.systemtests.history.Violation.Kind;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -122,7 +122,7 @@ class LedgerTest {
     }
 
     private static Read read(long... ids) {
-        SortedMap<Long, Long> byOffset = new TreeMap<>();
+        NavigableMap<Long, Long> byOffset = new TreeMap<>();
         for (long id : ids) {
             byOffset.put(id, id);
         }

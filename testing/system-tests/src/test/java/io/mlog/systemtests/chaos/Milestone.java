@@ -92,7 +92,7 @@ enum Milestone {
         state.live.forEach(topic -> topic.expire(state));
         cluster.start();
         state.reconnect();
-        state.command("cluster restore --from %s --take-over --yes", url(state.clusters));
+        state.command("cluster restore --from %s --take-over --yes".formatted(url(state.clusters)));
         for (UserTopic topic : state.live) {
             topic.endKeeping();
             topic.formerName = Optional.empty();

@@ -48,7 +48,7 @@ record UserChanges(UserState state) {
         UserTopic topic = describe(name);
         topic.retentionMs = limited ? RETENTION_MS : -1;
         state.live.add(topic);
-        state.log("created %s with %s", topic, configs);
+        state.log("created %s with %s".formatted(topic, configs));
         return topic;
     }
 
@@ -69,7 +69,7 @@ record UserChanges(UserState state) {
 
     void addPartition(UserTopic topic) {
         int total = topic.ledgers.size() + 1;
-        state.log("%s gets %d partitions", topic.name, total);
+        state.log("%s gets %d partitions".formatted(topic.name, total));
         var request = Map.of(topic.name, NewPartitions.increaseTo(total));
         state.retry(
                 "a partition for " + topic,
@@ -119,7 +119,8 @@ record UserChanges(UserState state) {
             return;
         }
         long offset = first.get().offset;
-        state.log("deleting the records of %s-%d before %d", topic.name, partition, offset);
+        state.log(
+                "deleting the records of %s-%d before %d".formatted(topic.name, partition, offset));
         var request =
                 Map.of(
                         new TopicPartition(topic.name, partition),
@@ -131,7 +132,7 @@ record UserChanges(UserState state) {
     }
 
     private void alter(UserTopic topic, String config) {
-        state.command("topic alter %s --yes --config %s", topic.name, config);
+        state.command("topic alter %s --yes --config %s".formatted(topic.name, config));
     }
 
     /** Waits for a request, and ignores the error that says an earlier attempt has succeeded. */

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 /** The user deletes topics, and undoes deletions and shortened retentions. */
 record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserChanges changes) {
     void delete(UserTopic topic) {
-        state.log("deleting %s", topic);
+        state.log("deleting %s".formatted(topic));
         topic.deletedAt = state.diskFaults.get();
         deleteById(topic.id);
         topic.expire(state);
@@ -43,7 +43,7 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
     }
 
     void discard(UserTopic topic) {
-        state.log("discarding %s", topic);
+        state.log("discarding %s".formatted(topic));
         var entry = new DiscardDeletedTopics.Entry(topic.name, topic.id, false);
         state.retry("the discard of " + topic, () -> state.mlog.deletedTopics().discard(entry));
         state.deleted.remove(topic);
@@ -89,7 +89,7 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
     void reclaimName(UserTopic topic) {
         String name = topic.formerName.orElseThrow();
         writes.restart();
-        state.command("topic undelete %s --id=%s --reclaim-name --yes", name, topic.id);
+        state.command("topic undelete %s --id=%s --reclaim-name --yes".formatted(name, topic.id));
         state.retry("the new names", () -> readNames(topic, name));
         topic.formerName = Optional.empty();
         state.live.forEach(reads::verify);
@@ -168,7 +168,9 @@ record UserDeletions(UserState state, UserWrites writes, UserReads reads, UserCh
                     }
                     return true;
                 });
-        state.log("undeleted %s as %s %s", name, accepted[0].newName(), accepted[0].warnings());
+        state.log(
+                "undeleted %s as %s %s"
+                        .formatted(name, accepted[0].newName(), accepted[0].warnings()));
         return accepted[0];
     }
 

@@ -33,7 +33,7 @@ record UserReads(UserState state, UserWrites writes) {
 
     /** Reads the whole topic, and leaves an open transaction open. */
     void verify(UserTopic topic) {
-        state.log("reading %s", topic.name);
+        state.log("reading %s".formatted(topic.name));
         state.retry("the records of " + topic, () -> require(topic, read(topic), Removal.NONE));
     }
 
@@ -69,7 +69,7 @@ record UserReads(UserState state, UserWrites writes) {
     /** Continues at the group's offsets, and commits the end of each partition. */
     void consume(UserTopic topic) {
         writes.endTransaction(true);
-        state.log("consuming %s", topic.name);
+        state.log("consuming %s".formatted(topic.name));
         Map<TopicPartition, OffsetAndMetadata> ends =
                 state.retry("the group's records of " + topic, () -> readAsGroup(topic));
         state.retry(
@@ -120,7 +120,7 @@ record UserReads(UserState state, UserWrites writes) {
         if (record.isPresent()) {
             long offset = record.get().offset;
             String seek = "group seek %s --topic %s --partition %d --offset %d --yes";
-            state.command(seek, GROUP, topic.name, partition, offset);
+            state.command(seek.formatted(GROUP, topic.name, partition, offset));
             ledger.committed = offset;
         }
     }
@@ -130,10 +130,10 @@ record UserReads(UserState state, UserWrites writes) {
         writes.endTransaction(true);
         if (topic.queue.isEmpty()) {
             String group = "workers-" + state.next();
-            state.command("queue create %s --group %s", topic.name, group);
+            state.command("queue create %s --group %s".formatted(topic.name, group));
             topic.queue = Optional.of(group);
         }
-        state.log("working through %s", topic.name);
+        state.log("working through %s".formatted(topic.name));
         Map<String, Object> configs = Map.of("group.id", topic.queue.orElseThrow());
         state.retry(
                 "the queue of " + topic,
@@ -173,7 +173,8 @@ record UserReads(UserState state, UserWrites writes) {
     /** Lets the topic's queue deliver everything again. */
     void resetQueue(UserTopic topic) {
         state.command(
-                "group seek %s --topic %s --start --yes", topic.queue.orElseThrow(), topic.name);
+                "group seek %s --topic %s --start --yes"
+                        .formatted(topic.queue.orElseThrow(), topic.name));
         topic.records().forEach(sent -> sent.delivered = false);
     }
 

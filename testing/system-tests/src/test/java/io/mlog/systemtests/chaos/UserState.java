@@ -116,15 +116,13 @@ final class UserState implements AutoCloseable {
     }
 
     /** Repeats an {@code mlog} command, whose words are separated by spaces, until it succeeds. */
-    void command(String format, Object... values) {
-        String words = format.formatted(values);
-        log("mlog %s", words);
+    void command(String words) {
+        log("mlog " + words);
         Clusters.retry(cluster, LIMIT, words.split(" ", -1));
     }
 
-    void log(String format, Object... values) {
-        System.out.printf(
-                "  user: %s %s%n", Instant.ofEpochMilli(nowMs()), format.formatted(values));
+    void log(String text) {
+        System.out.printf("  user: %s %s%n", Instant.ofEpochMilli(nowMs()), text);
     }
 
     static TopicId idOf(Uuid id) {

@@ -83,9 +83,11 @@ final class UserWrites implements AutoCloseable {
                 transactional().abortTransaction();
             }
             open = null;
-            state.log("the transaction is %s", commit ? "committed" : "aborted");
+            state.log("the transaction is %s".formatted(commit ? "committed" : "aborted"));
         } catch (KafkaException e) {
-            state.log("the %s has failed: %s, %s", commit ? "commit" : "abort", e, e.getCause());
+            state.log(
+                    "the %s has failed: %s, %s"
+                            .formatted(commit ? "commit" : "abort", e, e.getCause()));
             outcome.abandoned = true;
             restartTransactional();
         }
@@ -95,7 +97,7 @@ final class UserWrites implements AutoCloseable {
     private boolean send(
             KafkaProducer<byte[], byte[]> producer, UserTopic topic, Supplier<Outcome> outcomes)
             throws InterruptedException {
-        boolean inTransaction = producer == transactional;
+        boolean inTransaction = producer.equals(transactional);
         List<Pending> pending = new ArrayList<>();
         Exception failure = null;
         try {
@@ -117,13 +119,16 @@ final class UserWrites implements AutoCloseable {
             }
         }
         state.log(
-                "records %s to %s%s%s",
-                pending.isEmpty()
-                        ? "none"
-                        : pending.getFirst().sent().id + "-" + pending.getLast().sent().id,
-                topic.name,
-                inTransaction ? " in a transaction" : "",
-                failure == null ? "" : ": " + failure);
+                "records %s to %s%s%s"
+                        .formatted(
+                                pending.isEmpty()
+                                        ? "none"
+                                        : pending.getFirst().sent().id
+                                                + "-"
+                                                + pending.getLast().sent().id,
+                                topic.name,
+                                inTransaction ? " in a transaction" : "",
+                                failure == null ? "" : ": " + failure));
         return failure == null;
     }
 

@@ -240,7 +240,7 @@ final class UnusualSourceTest {
         for (int batch = 0; batch < 3; batch++) {
             try (var producer = KafkaClients.producer(mlog.address(), Map.of())) {
                 byte[] key = "same".getBytes(UTF_8);
-                long timestampMs = System.currentTimeMillis() - 60_000 + batch * 1_000;
+                long timestampMs = System.currentTimeMillis() - 60_000 + batch * 1_000L;
                 producer.send(new ProducerRecord<>(topic, 0, timestampMs, key, new byte[200_000]))
                         .get();
             }
