@@ -87,6 +87,7 @@ class LauncherVariablesTest {
                     server | JAVA_TOOL_OPTIONS | -XX:+UseG1GC                    | UseG1GC = true
                     server | JDK_JAVA_OPTIONS  | "-XX:+UseZGC"                   | UseZGC = true
                     server | JAVA_TOOL_OPTIONS | -Xmx32m                         | MaxHeapSize = 33554432
+                    server | MLOG_JVM_OPTS     | -XX:MaxRAM=256m -Xmx112m        | MaxHeapSize = 117440512
                     server | MLOG_JVM_OPTS     | -Xmn200m                        | MaxNewSize = 209715200
                     server | JAVA_TOOL_OPTIONS | -XX:MaxRAM=8g -XX:MaxRAMPercentage=75 | MaxHeapSize = 6442450944
                     server | MLOG_JVM_OPTS     | -XX:MaxDirectMemorySize=1g      | MaxDirectMemorySize = 1073741824
