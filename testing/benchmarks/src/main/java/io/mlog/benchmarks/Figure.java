@@ -1,5 +1,8 @@
 package io.mlog.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.EnumMap;
 import java.util.Map;
 
 /** A quantity that a row of the comparison measures. */
@@ -9,6 +12,8 @@ public enum Figure {
     MEMORY("Resident memory, MiB"),
     RATE("Records/s"),
     CPU_PER_RECORD("CPU per record, µs"),
+    REQUEST_RATE("Requests/s"),
+    CPU_PER_REQUEST("CPU per request, µs"),
     P50("Median latency, ms"),
     P99("p99 latency, ms"),
     P999("p99.9 latency, ms"),
@@ -46,7 +51,15 @@ public enum Figure {
 
     /** The ratio, inverted if necessary so that a higher value is worse. */
     public double timesWorse(double ratio) {
-        return this == RATE ? 1 / ratio : ratio;
+        return this == RATE || this == REQUEST_RATE ? 1 / ratio : ratio;
+    }
+
+    /** Renames the rate and the CPU time of a load whose passes count requests. */
+    public static Map<Figure, Double> ofRequests(Map<Figure, Double> perRecord) {
+        Map<Figure, Double> figures = new EnumMap<>(perRecord);
+        figures.put(REQUEST_RATE, requireNonNull(figures.remove(RATE)));
+        figures.put(CPU_PER_REQUEST, requireNonNull(figures.remove(CPU_PER_RECORD)));
+        return figures;
     }
 
     /** The figures of a load that ran in two sizes. */

@@ -26,6 +26,9 @@ public final class Trial {
     /** Loads of one kind run much of the same code, so a broker compiles it only for the first. */
     public enum Traffic {
         RECORDS,
+        COMMITS,
+        SEEKS,
+        TIMES,
         GROUPS,
         SHARE_GROUPS
     }
@@ -73,7 +76,11 @@ public final class Trial {
 
     /** Warms the brokers up with a load of producers or consumers. */
     public void warmUp(Pass pass) throws Exception {
-        repeat(pass, nextWarmUp(Traffic.RECORDS, seconds(MEASURED_SECONDS)));
+        warmUp(Traffic.RECORDS, pass);
+    }
+
+    public void warmUp(Traffic traffic, Pass pass) throws Exception {
+        repeat(pass, nextWarmUp(traffic, seconds(MEASURED_SECONDS)));
     }
 
     /** Returns the rate and the CPU time per record, in a map to which the caller may add. */

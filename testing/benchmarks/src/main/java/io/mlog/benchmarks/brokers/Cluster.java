@@ -139,19 +139,24 @@ public final class Cluster implements AutoCloseable {
 
     /** A new producer with these settings, as name=value and separated by spaces. */
     public KafkaProducer<byte[], byte[]> producer(String settings) {
-        Map<String, Object> all = new HashMap<>(loadSettings());
-        for (String setting : settings.split(" ")) {
-            String[] parts = setting.split("=", 2);
-            all.put(parts[0], parts[1]);
-        }
+        Map<String, Object> all = clientSettings(settings.split(" "));
         return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /** A new consumer without a group, which fails instead of resetting its offset. */
-    public KafkaConsumer<byte[], byte[]> consumer() {
-        Map<String, Object> all = new HashMap<>(loadSettings());
+    /** A new consumer with these settings, which fails instead of resetting its offset. */
+    public KafkaConsumer<byte[], byte[]> consumer(String... settings) {
+        Map<String, Object> all = clientSettings(settings);
         all.put("auto.offset.reset", "none");
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    private Map<String, Object> clientSettings(String... settings) {
+        Map<String, Object> all = new HashMap<>(loadSettings());
+        for (String setting : settings) {
+            String[] parts = setting.split("=", 2);
+            all.put(parts[0], parts[1]);
+        }
+        return all;
     }
 
     public Candidate candidate() {

@@ -27,6 +27,7 @@ record Row(
         /** Unless {@code --brokers} names it, mlog with {@code flush=os} runs only these rows. */
         FSYNC("The latency that fsync adds"),
         THROUGHPUT("Maximum throughput"),
+        REQUESTS("Small requests"),
         OPERATIONS("Start, memory and failover"),
         ALONE("Results for mlog alone"),
 

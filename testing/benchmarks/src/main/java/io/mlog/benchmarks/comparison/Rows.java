@@ -6,6 +6,7 @@ import static io.mlog.benchmarks.comparison.Row.Section.LATENCY;
 import static io.mlog.benchmarks.comparison.Row.Section.MIXED;
 import static io.mlog.benchmarks.comparison.Row.Section.ON_REQUEST;
 import static io.mlog.benchmarks.comparison.Row.Section.OPERATIONS;
+import static io.mlog.benchmarks.comparison.Row.Section.REQUESTS;
 import static io.mlog.benchmarks.comparison.Row.Section.THROUGHPUT;
 
 import io.mlog.benchmarks.Figure;
@@ -16,12 +17,14 @@ import io.mlog.benchmarks.brokers.Extras;
 import io.mlog.benchmarks.failover.Failover;
 import io.mlog.benchmarks.failover.LargeChanges;
 import io.mlog.benchmarks.loads.Consume;
+import io.mlog.benchmarks.loads.EventLog;
 import io.mlog.benchmarks.loads.IdlePartitions;
 import io.mlog.benchmarks.loads.KeyedLoad;
 import io.mlog.benchmarks.loads.MixedLoad;
 import io.mlog.benchmarks.loads.Neighbour;
 import io.mlog.benchmarks.loads.Produce;
 import io.mlog.benchmarks.loads.ShareWorkers;
+import io.mlog.benchmarks.loads.SmallRequests;
 import io.mlog.benchmarks.loads.Starts;
 import io.mlog.benchmarks.loads.WaitingReaders;
 import io.mlog.benchmarks.tiering.RemotePartitions;
@@ -58,6 +61,12 @@ final class Rows {
             new Consume(new Records("catch-up", 1, 1_000_000, 1024, 0, "batch.size=65536"));
     private static final Neighbour NEIGHBOUR =
             new Neighbour(new Records("neighbour", 6, 40_000, 1024, 2_000, "acks=all linger.ms=0"));
+
+    private static final EventLog GZIP =
+            new EventLog("gzip", 1, 20_000, "compression.type=gzip batch.size=65536 linger.ms=100");
+    private static final EventLog SEEKS = new EventLog("seeks", 1, 1_000_000, "acks=all");
+    private static final EventLog TIMES =
+            new EventLog("times", 12, 1_000_000, "compression.type=lz4 batch.size=65536");
 
     private Rows() {}
 
@@ -156,6 +165,7 @@ final class Rows {
                         "100 B records in 16 KB batches, `acks=1`",
                         SMALL::measure),
                 new Row("large", THROUGHPUT, ALL, "1 KB records in 64 KB batches", LARGE::measure),
+                new Row("gzip", THROUGHPUT, DEFAULTS, "JSON events in gzip batches", GZIP::produce),
                 new Row("steady", LATENCY, ALL, "2,000 records/s of 1 KB", STEADY::atFixedRate),
                 new Row(
                         "memory",
@@ -183,6 +193,14 @@ final class Rows {
                         ALL,
                         "Transactions of 10 records",
                         TEN::inTransactions),
+                requests(
+                        "producers",
+                        "100 producers with one record in flight each",
+                        new SmallRequests(100)::produce),
+                requests("commits-50", "50 groups commit at once", new SmallRequests(50)::commit),
+                requests("commits-1", "One consumer commits", new SmallRequests(1)::commit),
+                requests("seeks", "Random seeks with fetches of 20 KB", SEEKS::seek),
+                requests("times", "Offsets for a time in 12 partitions", TIMES::offsetsForTimes),
                 new Row(
                         "shares-1",
                         THROUGHPUT,
@@ -296,6 +314,10 @@ final class Rows {
                         load.perSecond(),
                         load.bytes());
         return new Row(name, MIXED, ALL, title, load::measure);
+    }
+
+    private static Row requests(String name, String title, Row.Workload workload) {
+        return new Row(name, REQUESTS, DEFAULTS, title, workload);
     }
 
     private static Setup alone(int brokers, String name, String title, Row.Workload workload) {

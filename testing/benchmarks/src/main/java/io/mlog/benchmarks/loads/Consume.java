@@ -17,7 +17,7 @@ public record Consume(Records records) {
     private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
 
     /** Longer than mlog trusts the bytes that it has written or verified. */
-    private static final Duration PAUSE = Duration.ofSeconds(11);
+    static final Duration PAUSE = Duration.ofSeconds(11);
 
     private static final int PASSES = 2;
 
