@@ -19,6 +19,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>0.4.0</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-model</artifactId><version>0.4.0</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-protocol</artifactId><version>0.4.0</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-records</artifactId><version>0.4.0</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-test</artifactId><version>0.4.0</version></dependency>
     </dependencies>
   </dependencyManagement>

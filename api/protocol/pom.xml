@@ -20,6 +20,16 @@
       <groupId>io.mlog</groupId>
       <artifactId>mlog-model</artifactId>
     </dependency>
+    <!-- The broker compresses and decompresses for the client, so an application needs no codec. -->
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-records</artifactId>
+      <exclusions>
+        <exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion>
+        <exclusion><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></exclusion>
+        <exclusion><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>

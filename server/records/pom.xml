@@ -10,6 +10,10 @@
   <artifactId>mlog-records</artifactId>
   <name>mlog records</name>
   <description>The record batch format v2: view, builder, iterator, checksum, codecs</description>
+  <properties>
+    <!-- Published only as a dependency of mlog-protocol. -->
+    <mlog.internal>false</mlog.internal>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

@@ -12,6 +12,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class JsonReader {
     private final JsonParser parser;
     private int throttleMs;
+    private boolean batchFrames;
+    private @Nullable ByteBuffer batches;
 
     /**
      * The parser must be at the object's start, or at a field's value with more fields after it.
@@ -80,12 +83,29 @@ final class JsonReader {
                 && parser.getNumberType() == JsonParser.NumberType.INT) {
             throttleMs = parser.getIntValue();
         }
+        batchFrames |=
+                parser.hasToken(JsonToken.VALUE_TRUE)
+                        && BatchFrame.OFFER_FIELD.equals(parser.currentName());
         parser.skipChildren();
     }
 
     /** The field that any response can end with, and that its message has skipped. */
     int throttleMs() {
         return throttleMs;
+    }
+
+    /** Whether the message has skipped the offer or the confirmation of {@link BatchFrame}s. */
+    boolean batchFrames() {
+        return batchFrames;
+    }
+
+    /** The record batches after the JSON object; null if the payload is only JSON. */
+    @Nullable ByteBuffer batches() {
+        return batches;
+    }
+
+    void batches(@Nullable ByteBuffer ofFrame) {
+        batches = ofFrame;
     }
 
     boolean isNull() {

@@ -3,6 +3,7 @@ package io.mlog.protocol;
 import io.mlog.model.Acks;
 import io.mlog.model.Operation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,16 +42,14 @@ public final class ProduceBatch {
             implements RpcRequest<Response> {
         public Request {
             Objects.requireNonNull(topic);
-            records = List.copyOf(records);
+            records = records instanceof BatchedRecords ? records : List.copyOf(records);
             Range.check(!records.isEmpty(), "the batch has no records: include at least one");
             Target.check(partition, timeoutMs, stamp);
         }
 
         @Override
         public void writeFields(JsonWriter out) throws IOException {
-            out.string("topic", topic);
-            new Target(partition, acks, timeoutMs, stamp).write(out);
-            out.optional("compression", compression);
+            writeTarget(out, stamp);
             if (records.stream().allMatch(NewRecord::isValueOnly)) {
                 out.field("values");
                 out.list(records, record -> out.value(record.value()));
@@ -60,11 +59,19 @@ public final class ProduceBatch {
             }
         }
 
+        /** Writes every field but the records. A {@link BatchFrame} has its stamp in the batch. */
+        void writeTarget(JsonWriter out, Optional<ProducerStamp> stampInJson) throws IOException {
+            out.string("topic", topic);
+            new Target(partition, acks, timeoutMs, stampInJson).write(out);
+            out.optional("compression", compression);
+        }
+
         @Codec
         static Request read(JsonReader in) throws IOException {
             String topic = null;
             List<NewRecord> records = null;
             Optional<String> compression = Optional.empty();
+            boolean brokerTime = false;
             Target.Fields target = new Target.Fields();
             for (String field = in.nextField(); field != null; field = in.nextField()) {
                 switch (field) {
@@ -79,10 +86,21 @@ public final class ProduceBatch {
                         records = readRecords(field, in);
                     }
                     case "compression" -> compression = in.optionalString();
+                    case BatchFrame.BROKER_TIME_FIELD -> brokerTime = in.bool();
                     default -> target.read(field, in);
                 }
             }
             Target found = target.target(in);
+            Optional<ProducerStamp> stamp = found.stamp();
+            ByteBuffer batch = in.batches();
+            if (batch != null) {
+                Range.check(
+                        records == null && stamp.isEmpty() && found.partition().isPresent(),
+                        "a request with a record batch needs 'partition', and must have no records or producer ID in its JSON object");
+                BatchedRecords batched = new BatchedRecords(batch, brokerTime);
+                records = batched;
+                stamp = batched.stamp();
+            }
             return new Request(
                     in.required("topic", topic),
                     in.required("values", records),
@@ -90,7 +108,7 @@ public final class ProduceBatch {
                     found.acks(),
                     compression,
                     found.timeoutMs(),
-                    found.stamp());
+                    stamp);
         }
 
         private static List<NewRecord> readRecords(String field, JsonReader in) throws IOException {

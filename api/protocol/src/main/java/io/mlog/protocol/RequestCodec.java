@@ -5,7 +5,9 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts requests to JSON and back. Stateless and thread-safe.
@@ -18,8 +20,17 @@ public final class RequestCodec {
     /** The result of reading a payload. */
     public sealed interface Decoded {}
 
-    /** A valid request; its response must have the same {@code id}. */
-    public record Accepted(long id, RpcRequest<?> request) implements Decoded {}
+    /**
+     * A valid request; its response must have the same {@code id}.
+     *
+     * @param batchFrames whether the client offers {@link BatchFrame}s
+     */
+    public record Accepted(long id, RpcRequest<?> request, boolean batchFrames) implements Decoded {
+        /** A request in the documented form. */
+        public Accepted(long id, RpcRequest<?> request) {
+            this(id, request, false);
+        }
+    }
 
     /** An invalid request; the connection can still be used. */
     public record Refused(OptionalLong id, ErrorResponse error) implements Decoded {}
@@ -33,6 +44,18 @@ public final class RequestCodec {
      *     names field or position) when the payload is not such an object
      */
     public static Decoded decode(byte[] array, int offset, int length) {
+        BatchFrame frame = BatchFrame.of(ByteBuffer.wrap(array, offset, length));
+        ByteBuffer json = frame.json();
+        return decode(
+                array, json.arrayOffset() + json.position(), json.remaining(), frame.batches());
+    }
+
+    /**
+     * Reads the parts of a {@link BatchFrame}. The request refers to {@code batches}, but not to
+     * the array with the JSON object.
+     */
+    public static Decoded decode(
+            byte[] array, int offset, int length, @Nullable ByteBuffer batches) {
         try (Envelope envelope = Envelope.open(array, offset, length)) {
             if (envelope.problem().isPresent()) {
                 return new Refused(envelope.id(), ErrorResponse.of(envelope.problem().get()));
@@ -45,8 +68,14 @@ public final class RequestCodec {
                                 "field 'id' is missing: set it to an integer, which is returned in the response"));
             }
             try {
-                RpcRequest<?> request = envelope.read(RpcRequest.Reading::read);
-                return new Accepted(envelope.id().getAsLong(), request);
+                return envelope.read((type, in) -> {
+                    in.batches(batches);
+                    RpcRequest<?> request = RpcRequest.Reading.read(type, in);
+                    if (batches != null && !(request instanceof ProduceBatch.Request)) {
+                        throw in.refuse("a " + type + " request cannot carry record batches");
+                    }
+                    return new Accepted(envelope.id().getAsLong(), request, in.batchFrames());
+                });
             } catch (MlogException e) {
                 return new Refused(envelope.id(), ErrorResponse.of(e));
             }

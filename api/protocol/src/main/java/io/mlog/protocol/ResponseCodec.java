@@ -5,8 +5,11 @@ import io.mlog.model.MlogException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts responses to JSON and back. Stateless and thread-safe.
@@ -31,20 +34,45 @@ public final class ResponseCodec {
     }
 
     /**
-     * Reads the payload of a frame. Unknown fields are ignored.
+     * Reads the payload of a frame. Unknown fields are ignored. The result does not refer to the
+     * array.
      *
      * @throws MlogException when the payload is not a response that this version knows; the
      *     connection cannot be used any more
      */
     public static Decoded decode(byte[] array, int offset, int length) {
-        try (Envelope envelope = Envelope.open(array, offset, length)) {
+        return decode(array, offset, length, () -> {});
+    }
+
+    /** Also runs {@code whenConfirmed} if the response confirms {@link BatchFrame}s. */
+    static Decoded decode(byte[] array, int offset, int length, Runnable whenConfirmed) {
+        BatchFrame frame = BatchFrame.of(ByteBuffer.wrap(array, offset, length));
+        ByteBuffer json = frame.json();
+        try (Envelope envelope =
+                Envelope.open(array, json.arrayOffset() + json.position(), json.remaining())) {
             if (envelope.problem().isPresent()) {
                 throw envelope.problem().get();
             }
-            return envelope.read((type, in) ->
-                    new Decoded(
-                            envelope.id(), RpcResponse.Reading.read(type, in), in.throttleMs()));
+            return envelope.read((type, in) -> {
+                RpcResponse response = RpcResponse.Reading.read(type, in);
+                if (in.batchFrames()) {
+                    whenConfirmed.run();
+                }
+                return new Decoded(
+                        envelope.id(), withRecords(response, frame.batches(), in), in.throttleMs());
+            });
         }
+    }
+
+    private static RpcResponse withRecords(
+            RpcResponse response, @Nullable ByteBuffer batches, JsonReader in) {
+        if (batches == null) {
+            return response;
+        }
+        if (response instanceof FetchBatch.Response fetched && batches.hasRemaining()) {
+            return BatchDecoder.withRecords(fetched, batches);
+        }
+        throw in.refuse("the " + response.type() + " has an invalid batch frame");
     }
 
     /** Reads the whole of {@code payload}. */
@@ -66,24 +94,40 @@ public final class ResponseCodec {
     }
 
     /**
-     * Writes the payload for a client that has a quota. The pause comes last, because it depends on
-     * the response.
+     * Writes a broker's payload. The pause of a quota comes last, because it depends on the
+     * response.
      *
+     * @param batchFrames whether the request has offered {@link BatchFrame}s
+     * @param batches on the heap; their records precede the entries of a FetchBatch response
      * @param throttleMs computes the pause from the size of the response in bytes
      */
     public static void encode(
-            OptionalLong id, RpcResponse response, OutputStream out, IntUnaryOperator throttleMs)
+            OptionalLong id,
+            RpcResponse response,
+            boolean batchFrames,
+            List<ByteBuffer> batches,
+            OutputStream out,
+            IntUnaryOperator throttleMs)
             throws IOException {
-        Counted counted = new Counted(out);
-        try (JsonGenerator generator = Json.FACTORY.createGenerator(counted)) {
-            JsonWriter fields = Json.begin(generator, id, response);
-            generator.flush();
-            int pauseMs = throttleMs.applyAsInt(counted.bytes + "}".length());
-            if (pauseMs > 0) {
-                fields.number(THROTTLE_FIELD, pauseMs);
-            }
-            fields.endObject();
-        }
+        BatchFrame.write(
+                otherBytes -> {
+                    Counted counted = new Counted(out);
+                    try (JsonGenerator generator = Json.FACTORY.createGenerator(counted)) {
+                        JsonWriter fields = Json.begin(generator, id, response);
+                        if (batchFrames) {
+                            fields.bool(BatchFrame.OFFER_FIELD, true);
+                        }
+                        generator.flush();
+                        int pauseMs =
+                                throttleMs.applyAsInt(otherBytes + counted.bytes + "}".length());
+                        if (pauseMs > 0) {
+                            fields.number(THROTTLE_FIELD, pauseMs);
+                        }
+                        fields.endObject();
+                    }
+                },
+                batches,
+                out);
     }
 
     private static final class Counted extends FilterOutputStream {

@@ -1,12 +1,10 @@
 package io.mlog.inspection;
 
+import io.mlog.protocol.BatchDecoder;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
-import io.mlog.records.BatchIterator;
 import io.mlog.records.LogRecord;
-import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Converts stored records to the form that clients receive, and measures them. */
@@ -16,27 +14,7 @@ public final class FetchedRecords {
 
     /** Converts a record without copying its key or value. */
     public static FetchedRecord fetched(LogRecord record) {
-        return new FetchedRecord(
-                record.offset(),
-                record.timestampMs(),
-                bytes(record.key()),
-                bytes(record.value()),
-                headers(record.headers()));
-    }
-
-    private static List<RecordHeader> headers(List<io.mlog.records.RecordHeader> headers) {
-        return headers.isEmpty()
-                ? List.of()
-                : headers.stream()
-                        .map(each -> new RecordHeader(each.key(), bytes(each.value())))
-                        .toList();
-    }
-
-    /** A view without a copy: the pieces that {@link BatchIterator} reads are on the heap. */
-    private static @Nullable Bytes bytes(@Nullable ByteBuffer view) {
-        return view == null
-                ? null
-                : Bytes.of(view.array(), view.arrayOffset() + view.position(), view.remaining());
+        return BatchDecoder.view(record);
     }
 
     /** The size of the key, the value and the headers. */

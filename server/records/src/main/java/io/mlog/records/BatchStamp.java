@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 /** Writes timestamps into the headers of batches. No state: any thread. */
 public final class BatchStamp {
     private static final int ATTRIBUTES_AT = 21;
+    private static final int BASE_TIMESTAMP_AT = 27;
     private static final int MAX_TIMESTAMP_AT = 35;
     private static final int CRC_AT = 17;
     private static final int LOG_APPEND_TIME = 0x08;
@@ -23,6 +24,12 @@ public final class BatchStamp {
         int attributes = BatchHeader.attributes(buffer, at);
         buffer.putShort(at + ATTRIBUTES_AT, (short) (attributes | LOG_APPEND_TIME));
         maxTimestamp(buffer, at, nowMs);
+    }
+
+    /** Sets the create time of a batch whose records all have the timestamp delta 0. */
+    public static void createTime(ByteBuffer buffer, int at, long timestampMs) {
+        buffer.putLong(at + BASE_TIMESTAMP_AT, timestampMs);
+        maxTimestamp(buffer, at, timestampMs);
     }
 
     /** Sets the largest timestamp of the batch at index {@code at}, and the checksum. */

@@ -30,6 +30,7 @@ public final class RecordBatchBuilder {
     private int baseSequence = -1;
     private int kind;
     private int count;
+    private int offsetDelta;
     private long baseTimestampMs = NO_TIMESTAMP;
     private long maxTimestampMs = NO_TIMESTAMP;
 
@@ -57,6 +58,7 @@ public final class RecordBatchBuilder {
         baseSequence = -1;
         kind = 0;
         count = 0;
+        offsetDelta = 0;
         baseTimestampMs = NO_TIMESTAMP;
         maxTimestampMs = NO_TIMESTAMP;
         records.clear(KEEP_BYTES);
@@ -90,6 +92,15 @@ public final class RecordBatchBuilder {
         producerId = id;
         producerEpoch = epoch;
         kind = BatchHeader.TRANSACTIONAL | BatchHeader.CONTROL;
+    }
+
+    /** Leaves a gap in the offsets, so that the next record gets this offset delta. */
+    public void skipTo(int nextOffsetDelta) {
+        if (nextOffsetDelta < offsetDelta) {
+            throw new IllegalArgumentException(
+                    "offset delta " + nextOffsetDelta + " is below " + offsetDelta);
+        }
+        offsetDelta = nextOffsetDelta;
     }
 
     /** Records appended since the last reset. */
@@ -201,7 +212,7 @@ public final class RecordBatchBuilder {
                 .putInt(12, -1)
                 .put(16, BatchHeader.MAGIC)
                 .putShort(21, (short) (used.id() | kind))
-                .putInt(23, count - 1)
+                .putInt(23, offsetDelta - 1)
                 .putLong(27, baseTimestampMs)
                 .putLong(35, maxTimestampMs)
                 .putLong(43, producerId)
@@ -220,7 +231,7 @@ public final class RecordBatchBuilder {
 
     /** Attributes, timestamp delta and offset delta. */
     private int fixedBytes(long timestampDelta) {
-        return 1 + Varint.sizeBytes(timestampDelta) + Varint.sizeBytes(count);
+        return 1 + Varint.sizeBytes(timestampDelta) + Varint.sizeBytes(offsetDelta);
     }
 
     private boolean fits(long bodyBytes) {
@@ -235,7 +246,7 @@ public final class RecordBatchBuilder {
         int at = Varint.put(array, records.size(), bodyBytes);
         array[at++] = 0;
         at = Varint.put(array, at, timestampDelta);
-        return Varint.put(array, at, count);
+        return Varint.put(array, at, offsetDelta);
     }
 
     private void end(int at, long timestampMs) {
@@ -245,6 +256,7 @@ public final class RecordBatchBuilder {
         }
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
         count++;
+        offsetDelta++;
     }
 
     private static int sizeOf(@Nullable ByteBuffer bytes) {

@@ -51,7 +51,9 @@ final class RecordBytes implements AutoCloseable {
      */
     static RecordBytes of(ByteBuffer buffer, int at, int maxBytes, Room room) {
         if (BatchHeader.codecId(buffer, at) == Codec.NONE.id()) {
-            return new RecordBytes(Decompressor.compressed(buffer, at), room);
+            // The client has no codec libraries, so it cannot load the class Decompressor.
+            int length = BatchHeader.sizeBytes(buffer, at) - BatchHeader.SIZE;
+            return new RecordBytes(buffer.slice(at + BatchHeader.SIZE, length), room);
         }
         // A window is filled only as far as there is content.
         long libraryBytes = Math.min(maxBytes, Decompressor.libraryBytes(buffer, at));

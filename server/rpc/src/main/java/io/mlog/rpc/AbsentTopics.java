@@ -33,12 +33,16 @@ final class AbsentTopics {
     /**
      * Continues with the topic on this event loop: immediately when it exists, otherwise once it
      * does.
+     *
+     * @param beforeWaiting runs if {@code next} is deferred, and copies what refers to the
+     *     request's buffer
      */
-    void withTopic(String name, Call call, Call.Step<TopicImage> next) {
+    void withTopic(String name, Call call, Runnable beforeWaiting, Call.Step<TopicImage> next) {
         Map<Wanted, Queue<Waiting>> waiting = waitingByTopic.get();
         Wanted wanted = new Wanted(name, call.caller().principal());
         Queue<Waiting> before = waiting.isEmpty() ? null : waiting.get(wanted);
         if (before != null) {
+            beforeWaiting.run();
             before.add(new Waiting(call, next));
             return;
         }
@@ -47,6 +51,7 @@ final class AbsentTopics {
             next.take(topic.get());
             return;
         }
+        beforeWaiting.run();
         Queue<Waiting> queue = new ArrayDeque<>();
         queue.add(new Waiting(call, next));
         CompletableFuture<TopicImage> creation = topics.by(call.caller()).ensureExists(name);

@@ -25,6 +25,7 @@ import io.mlog.services.security.Login;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One request until its response: answered once, from any thread, and measured then. A silent
- * request ({@code acks} 0) gets no response, whatever its outcome.
+ * request ({@code acks} 0) gets no response, whatever its outcome, unless it offers batch frames.
  */
 final class Call {
     private static final Logger LOG = LoggerFactory.getLogger(Call.class);
@@ -48,6 +49,7 @@ final class Call {
     private final RequestStats stats;
     private final long startedNanos;
     private final boolean silent;
+    private final boolean batchFrames;
     private final @Nullable WaitingAccess access;
     private final @Nullable RecordTraffic traffic;
     private final int producedBytes;
@@ -61,6 +63,7 @@ final class Call {
             RequestStats stats,
             long startedNanos,
             boolean silent,
+            boolean batchFrames,
             @Nullable WaitingAccess access,
             @Nullable RecordTraffic traffic,
             int producedBytes,
@@ -73,6 +76,7 @@ final class Call {
         this.stats = stats;
         this.startedNanos = startedNanos;
         this.silent = silent;
+        this.batchFrames = batchFrames;
         this.access = access;
     }
 
@@ -88,7 +92,8 @@ final class Call {
                 exchange,
                 stats.of(request.request().type()),
                 startedNanos,
-                wantsNoResponse(request.request()),
+                wantsNoResponse(request.request()) && !request.batchFrames(),
+                request.batchFrames(),
                 WaitingAccess.of(request.request(), exchange.login()),
                 RecordTraffic.of(request.request(), sizeBytes, exchange.activity()),
                 request.request() instanceof Produce.Request
@@ -109,6 +114,7 @@ final class Call {
                         exchange,
                         stats.ofUnreadable(),
                         startedNanos,
+                        false,
                         false,
                         null,
                         null,
@@ -142,7 +148,17 @@ final class Call {
         return denial != null;
     }
 
+    /** Whether the records of the response may be sent as record batches. */
+    boolean acceptsBatches() {
+        return batchFrames;
+    }
+
     void answer(RpcResponse response) {
+        answer(response, List.of());
+    }
+
+    /** Responds with record batches, whose records precede the entries of the response. */
+    void answer(RpcResponse response, List<ByteBuffer> batches) {
         if (failIfDenied(response)) {
             return;
         }
@@ -151,16 +167,21 @@ final class Call {
             record(response, 0);
             exchange.replyNothing();
         } else {
-            exchange.reply(() -> payload(response));
+            exchange.reply(() -> payload(response, batches));
         }
     }
 
     /** Answers a fetch, and encodes the response at once, so that its records can be released. */
     void answerLarge(RpcResponse response) {
+        answerLarge(response, List.of());
+    }
+
+    /** The same with record batches. */
+    void answerLarge(RpcResponse response, List<ByteBuffer> batches) {
         if (failIfDenied(response)) {
             return;
         }
-        int sizeBytes = exchange.replyLarge(out -> encode(response, true, out));
+        int sizeBytes = exchange.replyLarge(out -> encode(response, batches, true, out));
         stats.answered(System.nanoTime() - startedNanos, false);
         record(response, sizeBytes);
     }
@@ -185,29 +206,32 @@ final class Call {
         exchange.executeAfterPause(() -> execute(task));
     }
 
-    private ByteBuffer payload(RpcResponse response) {
+    private ByteBuffer payload(RpcResponse response, List<ByteBuffer> batches) {
         boolean consumed =
                 response instanceof Fetch.Response
                         || response instanceof FetchBatch.Response
                         || response instanceof ShareFetch.Response
                         || response instanceof Search.Response;
-        ByteBuffer payload = PayloadWriter.ofThread().write(out -> encode(response, consumed, out));
+        ByteBuffer payload =
+                PayloadWriter.ofThread().write(out -> encode(response, batches, consumed, out));
         record(response, payload.remaining());
         return payload;
     }
 
     /** Charges the quotas first, so that the response reports the pause that follows it. */
-    private void encode(RpcResponse response, boolean consumed, OutputStream out) {
+    private void encode(
+            RpcResponse response, List<ByteBuffer> batches, boolean consumed, OutputStream out) {
         try {
-            if (!exchange.throttle().isActive()) {
-                ResponseCodec.encode(id, response, out);
-                return;
-            }
             ResponseCodec.encode(
                     id,
                     response,
+                    batchFrames,
+                    batches,
                     out,
                     sizeBytes -> {
+                        if (!exchange.throttle().isActive()) {
+                            return 0;
+                        }
                         chargeRequest();
                         if (consumed) {
                             charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes);

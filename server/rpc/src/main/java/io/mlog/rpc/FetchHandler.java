@@ -1,7 +1,6 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -262,7 +261,11 @@ final class FetchHandler {
             }
             RecordsFound.Search search =
                     new RecordsFound.Search(
-                            fetched.records(), fetched.aborted(), reading.wanted, room);
+                            fetched.records(),
+                            fetched.aborted(),
+                            reading.wanted,
+                            room,
+                            reading.source.tellsNextOffset && reading.call.acceptsBatches());
             over = search.goOn(onWorker);
             if (over) {
                 answerFound(search.found(), fetched, reading);
@@ -287,24 +290,21 @@ final class FetchHandler {
 
     /** Continues behind markers, aborted batches, and those that compaction has emptied. */
     private void answerFound(RecordsFound found, PartitionFetched fetched, Reading reading) {
-        boolean skipped = found.entries().isEmpty() && found.nextOffset() > reading.wanted.offset();
+        boolean skipped = found.count() == 0 && found.nextOffset() > reading.wanted.offset();
         if (skipped && (reading.skips < MAX_SKIPS || !reading.source.tellsNextOffset)) {
             reading.call.executeLater(
                     () -> read(reading.from(found.nextOffset(), reading.skips + 1)));
         } else if (found.isLarge() && !reading.call.hasRoomForLargeAnswer()) {
             readAgainSoon(reading);
         } else {
-            countFollowerRead(reading.source.partition, found.entries().size());
-            services.records()
-                    .countSent(
-                            reading.source.partition,
-                            found.entries().stream().mapToLong(FetchedRecords::sizeBytes).sum());
+            countFollowerRead(reading.source.partition, found.count());
+            services.records().countSent(reading.source.partition, found.sizeBytes());
             RpcResponse response = reading.response.of(found, fetched);
             // Even a few records are views that keep their whole batches on the heap.
             if (found.isLarge() || fetched.records().sizeBytes() > BatchIterator.PIECE_BYTES) {
-                reading.call.answerLarge(response);
+                reading.call.answerLarge(response, found.batches());
             } else {
-                reading.call.answer(response);
+                reading.call.answer(response, found.batches());
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.protocol.BatchFrame;
 import io.mlog.protocol.RequestCodec;
 import java.nio.ByteBuffer;
 
@@ -12,12 +13,14 @@ final class PayloadReader {
 
     private PayloadReader() {}
 
-    /** Reads the bytes between position and limit. */
+    /** Reads the bytes between position and limit. A record batch stays a view of them. */
     static RequestCodec.Decoded read(ByteBuffer payload) {
-        int length = payload.remaining();
+        BatchFrame frame = BatchFrame.of(payload);
+        ByteBuffer json = frame.json();
+        int length = json.remaining();
         byte[] bytes = memory(length);
-        payload.get(payload.position(), bytes, 0, length);
-        return RequestCodec.decode(bytes, 0, length);
+        json.get(json.position(), bytes, 0, length);
+        return RequestCodec.decode(bytes, 0, length, frame.batches());
     }
 
     private static byte[] memory(int length) {

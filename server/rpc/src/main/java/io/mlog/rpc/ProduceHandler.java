@@ -5,11 +5,14 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.BatchEncoder;
+import io.mlog.protocol.BatchedRecords;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ProducerStamp;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.services.Services;
 import io.mlog.services.records.ErrorMessage;
@@ -18,6 +21,7 @@ import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -29,14 +33,14 @@ import java.util.OptionalInt;
 final class ProduceHandler {
     private final Services services;
     private final InstantSource clock;
-    private final JsonBatchBuilder batches;
+    private final BatchEncoder batches;
     private final PartitionChoice choice = new PartitionChoice();
     private final AbsentTopics absentTopics;
 
     ProduceHandler(Services services, RpcLimits limits, InstantSource clock) {
         this.services = services;
         this.clock = clock;
-        this.batches = new JsonBatchBuilder(limits.maxBatchBytes());
+        this.batches = new BatchEncoder(limits.maxBatchBytes());
         this.absentTopics = new AbsentTopics(services.topics());
     }
 
@@ -85,7 +89,7 @@ final class ProduceHandler {
                         request.records(),
                         request.partition(),
                         request.acks(),
-                        JsonBatchBuilder.codec(request.compression()),
+                        codec(request.compression()),
                         request.timeoutMs(),
                         request.stamp()),
                 call,
@@ -96,8 +100,32 @@ final class ProduceHandler {
                                 produced.lastOffset()));
     }
 
+    private static Codec codec(Optional<String> name) {
+        if (name.isEmpty()) {
+            return Codec.NONE;
+        }
+        for (Codec codec : Codec.values()) {
+            if (codec.name().toLowerCase(Locale.ROOT).equals(name.get())) {
+                return codec;
+            }
+        }
+        throw new MlogException(
+                ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+                "compression '"
+                        + name.get()
+                        + "' is not known; use none, gzip, snappy, lz4 or zstd");
+    }
+
     private void take(Order order, Call call, Response response) {
-        absentTopics.withTopic(order.topic, call, topic -> append(order, topic, call, response));
+        absentTopics.withTopic(
+                order.topic,
+                call,
+                () -> {
+                    if (order.records instanceof BatchedRecords batched) {
+                        batched.detach();
+                    }
+                },
+                topic -> append(order, topic, call, response));
     }
 
     private void append(Order order, TopicImage topic, Call call, Response response) {
@@ -112,8 +140,11 @@ final class ProduceHandler {
                 new TopicPartition(
                         order.topic, choice.choose(order.partition, order.records, topic));
         long nowMs = clock.millis();
-        ByteBuffer batch = batches.batch(order.records, order.codec, order.stamp, nowMs);
-        long timestampMs = order.records.getFirst().timestampMs().orElse(nowMs);
+        ByteBuffer batch =
+                order.records instanceof BatchedRecords batched
+                        ? batched.finish(order.codec, nowMs)
+                        : batches.batch(order.records, order.codec, order.stamp, nowMs);
+        long timestampMs = BatchHeader.baseTimestamp(batch, batch.position());
         ProduceCommand command =
                 new ProduceCommand(
                         order.acks,

@@ -42,7 +42,7 @@ record RecordTraffic(
                 sizeBytes);
     }
 
-    /** Rates are those of the JSON text, as for quotas. */
+    /** Rates are those of the payloads, as for quotas. */
     void responded(RpcResponse response, int responseBytes) {
         if (response instanceof ErrorResponse error) {
             activity.failed(request, topic, error.code());

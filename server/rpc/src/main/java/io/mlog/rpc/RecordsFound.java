@@ -2,6 +2,7 @@ package io.mlog.rpc;
 
 import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.BatchEncoder;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.records.AbortedBatches;
 import io.mlog.records.AbortedTransaction;
@@ -9,6 +10,7 @@ import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchIterator;
 import io.mlog.records.BatchState;
+import io.mlog.records.HeaderCount;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsCheck;
@@ -22,23 +24,44 @@ import java.util.List;
 /**
  * The records of a slice that a request asked for.
  *
- * @param entries from the wanted offset on, as many as fit
+ * @param batches uncompressed batches with the first records, for a client that accepts batch
+ *     frames
+ * @param entries the other records
+ * @param count the number of records in both, from the wanted offset on, as many as fit
+ * @param sizeBytes their keys, values and headers; a stored batch counts with its framing
  * @param nextOffset the offset for the next request, at least the requested one
  */
-public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
+public record RecordsFound(
+        List<ByteBuffer> batches,
+        List<FetchedRecord> entries,
+        int count,
+        long sizeBytes,
+        long nextOffset) {
     /** The heap of a found record beyond its bytes. */
     private static final int RECORD_BYTES = 120;
 
     /** A response with more than this is encoded outside the heap. */
     private static final int SMALL_BYTES = 8 << 10;
 
+    /** Larger entries are streamed as JSON, because a batch would be a second copy on the heap. */
+    private static final int MAX_REBUILT_BYTES = 8 << 20;
+
+    /** The most bytes that a record or a header needs in a batch, beyond its content. */
+    private static final int FRAMING_BYTES = 36;
+
+    /**
+     * A header takes two bytes in a batch, but about 100 on the heap of the client, which may be
+     * this broker. Records with denser headers than this are sent as JSON, whose size shows the
+     * cost.
+     */
+    private static final int MIN_BYTES_PER_HEADER = 16;
+
+    private static final int FREE_HEADERS = 1000;
+
     boolean isLarge() {
-        long bytes = 0;
+        long bytes = sizeBytes;
         for (int i = 0; i < entries.size() && bytes <= SMALL_BYTES; i++) {
-            FetchedRecord entry = entries.get(i);
-            bytes +=
-                    FetchedRecords.sizeBytes(entry)
-                            + (long) RECORD_BYTES * (1 + entry.headers().size());
+            bytes += (long) RECORD_BYTES * (1 + entries.get(i).headers().size());
         }
         return bytes > SMALL_BYTES;
     }
@@ -59,10 +82,19 @@ public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         /** Whether the present batch is not processed yet. */
         private boolean pending;
 
+        /**
+         * Begins at the start of the slice.
+         *
+         * @param asBatches whether the client accepts batch frames
+         */
         public Search(
-                RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted, Room room) {
+                RecordsSlice slice,
+                List<AbortedTransaction> aborted,
+                Wanted wanted,
+                Room room,
+                boolean asBatches) {
             this.aborted = new AbortedBatches(aborted);
-            gathering = new Gathering(wanted, room);
+            gathering = new Gathering(wanted, room, asBatches);
             batches =
                     new BatchIterator(
                             slice,
@@ -95,7 +127,7 @@ public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
                     gathering.takeBatch(batches.buffer(), batches.at());
                 }
             } catch (MlogException damage) {
-                if (gathering.entries.isEmpty()) {
+                if (gathering.count == 0) {
                     throw damage;
                 }
             }
@@ -115,7 +147,7 @@ public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         }
 
         public RecordsFound found() {
-            return new RecordsFound(gathering.entries, gathering.nextOffset);
+            return gathering.found();
         }
     }
 
@@ -124,21 +156,88 @@ public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         private final Wanted wanted;
         private final Room room;
         private final List<FetchedRecord> entries = new ArrayList<>();
+        private final boolean asBatches;
+        private final List<ByteBuffer> batches = new ArrayList<>();
+        private int count;
+        private long headers;
         private long nextOffset;
         private long bytes;
         private boolean full;
 
-        Gathering(Wanted wanted, Room room) {
+        Gathering(Wanted wanted, Room room, boolean asBatches) {
+            this.asBatches = asBatches;
             this.room = room;
             this.wanted = wanted;
             this.nextOffset = wanted.offset;
         }
 
         boolean wantsMore() {
-            return !full && entries.size() < wanted.maxCount && bytes < wanted.maxBytes;
+            return !full && count < wanted.maxCount && bytes < wanted.maxBytes;
+        }
+
+        RecordsFound found() {
+            if (asBatches && !entries.isEmpty() && hasFewHeaders(headers, bytes)) {
+                rebuild();
+            }
+            return new RecordsFound(batches, entries, count, bytes, nextOffset);
+        }
+
+        /** Replaces the entries, which are of compressed or partly wanted batches, by one batch. */
+        private void rebuild() {
+            long batchBytes = BatchHeader.SIZE;
+            for (FetchedRecord entry : entries) {
+                batchBytes +=
+                        FetchedRecords.sizeBytes(entry)
+                                + (long) FRAMING_BYTES * (1 + entry.headers().size());
+            }
+            if (batchBytes <= MAX_REBUILT_BYTES) {
+                room.take(batchBytes);
+                BatchEncoder.fetched(entries, (int) batchBytes)
+                        .ifPresent(batch -> {
+                            batches.add(batch);
+                            entries.clear();
+                        });
+            }
+        }
+
+        private static boolean hasFewHeaders(long headers, long bytes) {
+            return headers <= FREE_HEADERS + bytes / MIN_BYTES_PER_HEADER;
+        }
+
+        /** Adds the batch as it is stored, if it is valid and the client wants all its records. */
+        private boolean takeStored(ByteBuffer buffer, int at) {
+            int records = BatchHeader.recordCount(buffer, at);
+            int batchBytes = BatchHeader.sizeBytes(buffer, at);
+            if (!asBatches
+                    || !entries.isEmpty()
+                    || BatchHeader.codecId(buffer, at) != 0
+                    || BatchHeader.baseOffset(buffer, at) < wanted.offset
+                    || records <= 0
+                    || records > wanted.maxCount - count
+                    || batchBytes > wanted.maxBytes - bytes) {
+                return false;
+            }
+            long allHeaders;
+            try {
+                allHeaders = headers + HeaderCount.of(buffer, at);
+            } catch (MlogException invalid) {
+                return false; // The caller returns the records before the invalid one.
+            }
+            if (!hasFewHeaders(allHeaders, bytes + batchBytes)) {
+                return false;
+            }
+            batches.add(buffer.slice(at, batchBytes));
+            headers = allHeaders;
+            count += records;
+            bytes += batchBytes;
+            return true;
         }
 
         void takeBatch(ByteBuffer buffer, int at) {
+            if (takeStored(buffer, at)) {
+                passBatch(buffer, at);
+                return;
+            }
 
             try (RecordReader records =
                     RecordReader.open(buffer, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
@@ -160,12 +259,14 @@ public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         private boolean take(LogRecord record) {
             FetchedRecord entry = FetchedRecords.fetched(record);
             long size = FetchedRecords.sizeBytes(entry);
-            if (!entries.isEmpty() && bytes + size > wanted.maxBytes) {
+            if (count > 0 && bytes + size > wanted.maxBytes) {
                 full = true;
                 return false;
             }
             room.take(RECORD_BYTES);
             entries.add(entry);
+            count++;
+            headers += entry.headers().size();
             bytes += size;
             nextOffset = record.offset() + 1;
             return true;

@@ -55,8 +55,10 @@ final class ManualLog {
         List<byte[]> found = new ArrayList<>();
         int size = 0;
         for (byte[] batch : batches) {
-            if (BatchHeader.lastOffset(ByteBuffer.wrap(batch), 0) >= offset
-                    && (found.isEmpty() || size + batch.length <= maxBytes)) {
+            if (!found.isEmpty() && size + batch.length > maxBytes) {
+                break;
+            }
+            if (BatchHeader.lastOffset(ByteBuffer.wrap(batch), 0) >= offset) {
                 found.add(batch);
                 size += batch.length;
             }

@@ -7,6 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.AbortedTransaction;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.OffsetFound;
 import io.mlog.services.records.OffsetWanted;
@@ -38,6 +39,7 @@ final class ManualRecords implements RecordService {
     final List<Consumer<List<PartitionFetched>>> waitingFetches = new CopyOnWriteArrayList<>();
     final List<Runnable> waitingProduces = new CopyOnWriteArrayList<>();
     final AtomicInteger cancelled = new AtomicInteger();
+    final List<AbortedTransaction> aborted = new CopyOnWriteArrayList<>();
     volatile boolean parkAll;
     volatile boolean knowsHighWatermark = true;
     volatile ErrorCode produceError = ErrorCode.NONE;
@@ -122,8 +124,16 @@ final class ManualRecords implements RecordService {
 
     PartitionFetched found(PartitionFetch wanted, ManualLog log) {
         long end = knowsHighWatermark ? log.endOffset() : -1;
-        return PartitionFetched.found(
-                wanted.partition(), end, end, 0, log.slice(wanted.offset(), wanted.maxBytes()));
+        return new PartitionFetched(
+                wanted.partition(),
+                ErrorCode.NONE,
+                null,
+                end,
+                end,
+                0,
+                Optional.empty(),
+                log.slice(wanted.offset(), wanted.maxBytes()),
+                aborted);
     }
 
     @Override

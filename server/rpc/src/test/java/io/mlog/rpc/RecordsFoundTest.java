@@ -46,7 +46,8 @@ class RecordsFoundTest {
                         new MemorySlice(bytes),
                         List.of(),
                         new RecordsFound.Wanted(offset, 10, 10_000),
-                        Room.UNSHARED);
+                        Room.UNSHARED,
+                        false);
         assertThat(search.goOn(true)).isTrue();
         return search.found();
     }

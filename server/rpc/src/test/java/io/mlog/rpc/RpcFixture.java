@@ -38,8 +38,7 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
 
     private final LinkedBlockingQueue<byte[]> responses = new LinkedBlockingQueue<>();
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
-    private final Thread loopThread =
-            CompletableFuture.supplyAsync(Thread::currentThread, loop).join();
+    final Thread loopThread = CompletableFuture.supplyAsync(Thread::currentThread, loop).join();
     private JsonService rpc =
             new NotReadyRpc(() -> "recovering 3 of 10 logs", Optional.empty(), requests);
     private long lastId;
@@ -105,13 +104,13 @@ final class RpcFixture extends FakeExchange implements AutoCloseable {
         return new String(nextPayload(), UTF_8);
     }
 
-    private void handle(byte[] payload) {
+    void handle(byte[] payload) {
         CompletableFuture.runAsync(() -> rpc.handle(ByteBuffer.wrap(payload), this), loop).join();
         // The listener reuses its buffer, so a handler must not keep the request's bytes.
         Arrays.fill(payload, (byte) 0);
     }
 
-    private byte[] nextPayload() {
+    byte[] nextPayload() {
         Await.eventually("a response", () -> !responses.isEmpty());
         return responses.remove();
     }

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.protocol.BatchFrame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -20,13 +21,23 @@ final class JsonHeapEstimate {
     /** Text passes through UTF-16 buffers and a string. */
     private static final int TEXT_FACTOR = 5;
 
+    /** A record batch may be copied while its topic is created, or compressed in growing arrays. */
+    private static final int BATCH_FACTOR = 3;
+
     private static final Set<String> BASE64_FIELDS = Set.of("value", "values", "key");
     private static final int LONGEST_BASE64_FIELD = 6;
 
     private JsonHeapEstimate() {}
 
     /** For the bytes between position and limit, which stay. */
-    static long of(ByteBuffer request) {
+    static long of(ByteBuffer payload) {
+        BatchFrame frame = BatchFrame.of(payload);
+        ByteBuffer batches = frame.batches();
+        return ofJson(frame.json())
+                + (batches == null ? 0 : (long) BATCH_FACTOR * batches.remaining());
+    }
+
+    private static long ofJson(ByteBuffer request) {
         if (request.remaining() <= UNSCANNED_BYTES) {
             return (long) UNSCANNED_FACTOR * request.remaining();
         }

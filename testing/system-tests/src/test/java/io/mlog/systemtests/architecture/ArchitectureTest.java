@@ -76,7 +76,7 @@ final class ArchitectureTest {
                                     "services",
                                     "protocol",
                                     "inspection")),
-                    Map.entry("protocol", List.of("model")),
+                    Map.entry("protocol", List.of("model", "records")),
                     Map.entry(
                             "tiering",
                             List.of(

@@ -41,6 +41,7 @@ class PublishedTest {
                     "io.mlog:mlog-client",
                     "io.mlog:mlog-model",
                     "io.mlog:mlog-protocol",
+                    "io.mlog:mlog-records",
                     "com.fasterxml.jackson.core:jackson-core",
                     "commons-io:commons-io",
                     "io.netty:netty-handler",
@@ -68,6 +69,11 @@ class PublishedTest {
             Path jar = jar(ROOT.resolve("dist/lib"), "mlog-" + module);
             install(ours, "mlog-" + module, ROOT.resolve("api/" + module + "/pom.xml"), jar);
         }
+        install(
+                ours,
+                "mlog-records",
+                ROOT.resolve("server/records/pom.xml"),
+                jar(ROOT.resolve("dist/lib"), "mlog-records"));
         Path test = ROOT.resolve("api/mlog-test");
         install(
                 ours,
@@ -145,14 +151,14 @@ class PublishedTest {
 
         @Test
         void artifactsHaveSourcesJavadocAndPomsThatStandAlone() throws Exception {
-            for (String name : List.of("client", "model", "protocol", "test")) {
+            for (String name : List.of("client", "model", "protocol", "records", "test")) {
                 assertThat(filesOf(published, "mlog-" + name))
                         .anyMatch(file -> file.endsWith("-sources.jar"))
                         .anyMatch(file -> file.endsWith("-javadoc.jar"));
             }
             assertThat(filesOf(published, "")).noneMatch(file -> file.contains("mlog-broker"));
             assertThat(poms(published))
-                    .hasSize(5)
+                    .hasSize(6)
                     .allSatisfy(pom ->
                             assertThat(pom)
                                     .contains("<license>", "<description>", "<developer>")

@@ -1,22 +1,23 @@
-package io.mlog.rpc;
+package io.mlog.protocol;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.Bytes;
-import io.mlog.protocol.NewRecord;
-import io.mlog.protocol.ProducerStamp;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.records.RecordHeader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a record batch from a request's records, in memory kept for each thread. */
-final class JsonBatchBuilder {
+/**
+ * Builds record batches from the records of requests and responses. Any thread.
+ *
+ * @hidden For mlog's own modules.
+ */
+public final class BatchEncoder {
     private static final int INITIAL_BYTES = 16 * 1024;
 
     /** A thread does not keep the memory of a larger batch. */
@@ -25,7 +26,8 @@ final class JsonBatchBuilder {
     private final int maxBatchBytes;
     private final ThreadLocal<RecordBatchBuilder> builders;
 
-    JsonBatchBuilder(int maxBatchBytes) {
+    /** Builds batches of at most that size before compression. */
+    public BatchEncoder(int maxBatchBytes) {
         this.maxBatchBytes = maxBatchBytes;
         int initialBytes = Math.max(BatchHeader.SIZE, Math.min(INITIAL_BYTES, maxBatchBytes));
         this.builders =
@@ -39,7 +41,7 @@ final class JsonBatchBuilder {
      * @throws MlogException RECORD_LIST_TOO_LARGE when they do not fit one batch,
      *     UNSUPPORTED_COMPRESSION_TYPE when the codec cannot be loaded
      */
-    ByteBuffer batch(
+    public ByteBuffer batch(
             List<NewRecord> records, Codec codec, Optional<ProducerStamp> stamp, long nowMs) {
         RecordBatchBuilder builder = builders.get();
         builder.reset(codec);
@@ -48,7 +50,9 @@ final class JsonBatchBuilder {
             builder.producer(from.producerId(), from.producerEpoch(), from.sequence());
         }
         for (int i = 0; i < records.size(); i++) {
-            if (!append(builder, records.get(i), nowMs)) {
+            NewRecord record = records.get(i);
+            long timestampMs = record.timestampMs().orElse(nowMs);
+            if (!append(builder, timestampMs, record.key(), record.value(), record.headers())) {
                 builders.remove();
                 throw new MlogException(
                         ErrorCode.RECORD_LIST_TOO_LARGE,
@@ -69,42 +73,52 @@ final class JsonBatchBuilder {
     }
 
     /**
-     * The codec with that name in requests.
+     * Builds one batch of fetched records, with their offsets, in memory of its own.
      *
-     * @throws MlogException UNSUPPORTED_COMPRESSION_TYPE when there is none of that name
+     * @return empty if the batch would exceed {@code maxBytes}, or cannot represent the records
      */
-    static Codec codec(Optional<String> name) {
-        if (name.isEmpty()) {
-            return Codec.NONE;
-        }
-        for (Codec codec : Codec.values()) {
-            if (codec.name().toLowerCase(Locale.ROOT).equals(name.get())) {
-                return codec;
+    public static Optional<ByteBuffer> fetched(List<FetchedRecord> records, int maxBytes) {
+        long baseOffset = records.getFirst().offset();
+        RecordBatchBuilder builder = new RecordBatchBuilder(maxBytes, maxBytes);
+        long lastDelta = -1;
+        for (FetchedRecord record : records) {
+            long delta = record.offset() - baseOffset;
+            long timestampMs = record.timestampMs();
+            if (delta <= lastDelta || delta >= Integer.MAX_VALUE || timestampMs < -1) {
+                return Optional.empty();
+            }
+            lastDelta = delta;
+            builder.skipTo((int) delta);
+            if (!append(builder, timestampMs, record.key(), record.value(), record.headers())) {
+                return Optional.empty();
             }
         }
-        throw new MlogException(
-                ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-                "compression '"
-                        + name.get()
-                        + "' is not known; use none, gzip, snappy, lz4 or zstd");
+        ByteBuffer batch = builder.build();
+        BatchHeader.assign(batch, 0, baseOffset, -1);
+        return Optional.of(batch);
     }
 
-    private static boolean append(RecordBatchBuilder builder, NewRecord record, long nowMs) {
-        long timestampMs = record.timestampMs().orElse(nowMs);
-        Bytes value = record.value();
-        if (record.key() == null && record.headers().isEmpty() && value != null) {
+    private static boolean append(
+            RecordBatchBuilder builder,
+            long timestampMs,
+            @Nullable Bytes key,
+            @Nullable Bytes value,
+            List<RecordHeader> headers) {
+        if (key == null && headers.isEmpty() && value != null) {
             return builder.appendValue(timestampMs, value.array(), value.offset(), value.length());
         }
-        return builder.append(
-                timestampMs, buffer(record.key()), buffer(value), headers(record.headers()));
+        return builder.append(timestampMs, buffer(key), buffer(value), headers(headers));
     }
 
-    private static List<RecordHeader> headers(List<io.mlog.protocol.RecordHeader> headers) {
-        return headers.isEmpty()
-                ? List.of()
-                : headers.stream()
-                        .map(each -> new RecordHeader(each.key(), buffer(each.value())))
-                        .toList();
+    private static List<io.mlog.records.RecordHeader> headers(List<RecordHeader> headers) {
+        if (headers.isEmpty()) {
+            return List.of();
+        }
+        List<io.mlog.records.RecordHeader> converted = new ArrayList<>(headers.size());
+        for (RecordHeader header : headers) {
+            converted.add(new io.mlog.records.RecordHeader(header.key(), buffer(header.value())));
+        }
+        return Collections.unmodifiableList(converted);
     }
 
     private static @Nullable ByteBuffer buffer(@Nullable Bytes bytes) {
