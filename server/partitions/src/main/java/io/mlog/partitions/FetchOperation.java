@@ -1,6 +1,6 @@
 package io.mlog.partitions;
 
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.UserParts;

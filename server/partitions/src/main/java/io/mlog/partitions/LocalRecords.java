@@ -11,7 +11,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.Prefetchable;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;

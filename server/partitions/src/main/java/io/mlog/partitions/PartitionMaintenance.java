@@ -6,6 +6,7 @@ import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
 import io.mlog.partitions.flush.JournaledFlush;
 import io.mlog.services.runtime.Retry;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;
@@ -64,7 +65,7 @@ public final class PartitionMaintenance implements FlushTarget {
             failed(failure);
             return 0;
         }
-        replica.locked(replica::flushed);
+        WakeUps.after(() -> replica.locked(replica::flushed));
         return Math.max(0, now - before);
     }
 

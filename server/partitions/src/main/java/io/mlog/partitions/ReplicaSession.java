@@ -3,7 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.replication.FetchHeartbeat;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.replication.ReplicaFetchCommand;
 import io.mlog.services.replication.ReplicaFetchPartition;

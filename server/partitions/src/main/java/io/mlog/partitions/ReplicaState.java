@@ -11,7 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.records.PartitionWatchers;
 import io.mlog.storage.log.PartitionLog;
 import java.util.List;
@@ -480,7 +480,7 @@ final class ReplicaState {
 
     /** Requests a flush of the log. Any thread. */
     void flushSoon() {
-        WakeUps.flush(context.flusher(), maintenance);
+        WakeUps.handOff(context.flusher(), maintenance);
     }
 
     /** Schedules a flush of the log start offset, unless that offset is already durable. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.replication.ReplicaFetchCommand;
 import io.mlog.services.replication.ReplicaFetchPartition;

@@ -11,10 +11,10 @@ import io.mlog.model.Acks;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
 import io.mlog.partitions.flush.Flusher;
-import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.PartitionFetch;
 import io.mlog.services.records.ProduceCommand;
+import io.mlog.services.runtime.WakeUps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class WakeUpsTest {
     private final Flusher flusher = FlushTarget::flush;
 
     private void flush(String event) {
-        WakeUps.flush(
+        WakeUps.handOff(
                 flusher,
                 new FlushTarget() {
                     @Override
@@ -85,6 +85,20 @@ class WakeUpsTest {
         });
 
         assertThat(events).containsExactly("work", "flush", "fetch");
+    }
+
+    @Test
+    void aFailingWakeUpLosesNoOtherOne() {
+        assertThatThrownBy(() ->
+                        WakeUps.after(() -> {
+                            WakeUps.fetch(() -> {
+                                throw new IllegalStateException("planted");
+                            });
+                            WakeUps.fetch(() -> flush("flush"));
+                        }))
+                .hasMessage("planted");
+
+        assertThat(events).containsExactly("flush");
     }
 
     @Test

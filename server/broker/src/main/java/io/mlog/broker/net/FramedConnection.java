@@ -9,6 +9,7 @@ import io.mlog.broker.security.ConnectionLogin;
 import io.mlog.broker.security.Quotas;
 import io.mlog.services.memory.BufferMemory;
 import io.mlog.services.runtime.Throttle;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.security.ClientActivity;
 import io.mlog.services.security.Login;
 import io.netty.buffer.ByteBuf;
@@ -36,8 +37,15 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     /** Once this many bytes have arrived, a slow first request counts as large, not as missing. */
     private static final int LARGE_REQUEST_BYTES = 64 * 1024;
 
+    /**
+     * Requests up to this size share their wake-ups with the event loop's other ready requests. The
+     * flush of a larger one begins at once, so that the disk works while the next one is read.
+     */
+    private static final int SMALL_REQUEST_BYTES = 8 * 1024;
+
     private final Connection connection;
     private final Channel channel;
+    private final LoopTasks eventLoop;
     private final int largestFrameBytes;
     private final FrameAssembler frames;
     private final ReplyWriter replies;
@@ -59,6 +67,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
             Connection connection, FrameReceiveBuffers receiveBuffers, Protocol protocol) {
         this.connection = connection;
         this.channel = connection.channel();
+        this.eventLoop = new LoopTasks(channel.eventLoop());
         ListenerContext context = connection.context();
         this.largestFrameBytes =
                 Math.min(
@@ -169,11 +178,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
             task.run();
             return;
         }
-        try {
-            channel.eventLoop().execute(task);
-        } catch (RejectedExecutionException stopped) {
-            task.run();
-        }
+        WakeUps.handOff(eventLoop, task);
     }
 
     /** Runs a task after the tasks that are already queued on the event loop. */
@@ -187,12 +192,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
 
     private void scheduleSend() {
         if (sendScheduled.compareAndSet(false, true)) {
-            try {
-                channel.eventLoop().execute(this::send);
-            } catch (RejectedExecutionException stopped) {
-                // The event loops have stopped and all connections are closed: no response is due.
-                session.closed();
-            }
+            WakeUps.handOff(eventLoop, this::send);
         }
     }
 
@@ -315,7 +315,8 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
      */
     private void send() {
         sendScheduled.set(false);
-        if (closed) {
+        // After the event loops have stopped, all connections are closed and no response is due.
+        if (closed || !channel.eventLoop().inEventLoop()) {
             session.closed();
             return;
         }
@@ -377,6 +378,9 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                     break;
                 }
                 connection.asked();
+                if (request.remaining() <= SMALL_REQUEST_BYTES) {
+                    WakeUps.afterReadyWork(channel.eventLoop());
+                }
                 if (frames.oversizedLength() != 0) {
                     session.reject(request, oversizedMessage(frames.oversizedLength()));
                 } else if (!session.request(request)) {

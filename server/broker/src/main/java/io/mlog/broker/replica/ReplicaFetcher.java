@@ -5,7 +5,7 @@ import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
 import io.mlog.partitions.FollowerListener;
 import io.mlog.partitions.ReplicaData;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.records.LeaderAnswer;
 import io.mlog.services.replication.ReplicaFetchCommand;
 import io.mlog.services.replication.ReplicaFetchPartition;

@@ -11,7 +11,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.UnopenedReplica;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.ProducerBudget;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.memory.MemoryBudget;

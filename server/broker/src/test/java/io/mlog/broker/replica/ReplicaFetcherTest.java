@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.FetchPosition;
-import io.mlog.partitions.flush.WakeUps;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.records.LeaderAnswer;
 import io.mlog.services.replication.ReplicaFetchCommand;
 import io.mlog.services.replication.ReplicaFetchPartition;

@@ -1,5 +1,6 @@
 package io.mlog.partitions.flush;
 
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.storage.journal.JournalRound;
 import java.util.ArrayList;
 import java.util.List;
