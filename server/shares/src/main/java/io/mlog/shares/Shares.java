@@ -72,7 +72,7 @@ public final class Shares implements ShareService, ShareStorage, Feature {
                 workers.limitedByCallers(
                         "mlog-dead-letters", DEAD_LETTER_THREADS, OnFailure.STOP_BROKER);
         Leaders leaders = new Leaders(broker);
-        coordinator = new StateCoordinator(broker, stateUpdates);
+        coordinator = new StateCoordinator(broker, workers, stateUpdates);
         stateRequests = new StateRequests(coordinator);
         StateClient client = new StateClient(broker, leaders, stateRequests);
         persister = new GroupPersister(client, broker.timer());

@@ -2,6 +2,7 @@ package io.mlog.groups.coordinator;
 
 import io.mlog.groups.api.ParsedRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -45,7 +46,8 @@ final class GroupAnswers {
             Descriptions descriptions,
             Deletions deletions,
             StreamsHeartbeats streams,
-            ShareAnswers shares) {
+            ShareAnswers shares,
+            Executor ownThreads) {
         this.shares = shares;
         this.descriptions = descriptions;
         this.requests = requests;
@@ -53,7 +55,7 @@ final class GroupAnswers {
         this.deletions = deletions;
         commits = new OffsetCommits(requests, admission);
         transactional = new TransactionalOffsets(coordinator, admission);
-        fetches = new OffsetFetches(coordinator, admission);
+        fetches = new OffsetFetches(coordinator, admission, ownThreads);
     }
 
     /** The answer; the future never fails. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -50,6 +51,7 @@ final class JsonCommits {
     private final GroupAdmission admission;
     private final Deletions deletions;
     private final boolean offsetsExpire;
+    private final Executor ownThreads;
 
     JsonCommits(
             GroupCoordinator coordinator,
@@ -57,7 +59,9 @@ final class JsonCommits {
             GroupJournal journal,
             GroupAdmission admission,
             Deletions deletions,
-            boolean offsetsExpire) {
+            boolean offsetsExpire,
+            Executor ownThreads) {
+        this.ownThreads = ownThreads;
         this.offsetsExpire = offsetsExpire;
         this.deletions = deletions;
         this.admission = admission;
@@ -178,7 +182,9 @@ final class JsonCommits {
                             Set<String> hidden = admission.useOffsets(group);
                             return coordinator
                                     .fetchOffsets(caller, all, false)
-                                    .thenApply(answer -> OffsetFetches.without(hidden, answer));
+                                    .thenApplyAsync(
+                                            answer -> OffsetFetches.without(hidden, answer),
+                                            ownThreads);
                         })
                 .handle((answer, failure) -> {
                     Errors error =

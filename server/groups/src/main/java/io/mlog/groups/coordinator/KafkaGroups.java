@@ -133,7 +133,8 @@ public final class KafkaGroups implements GroupCoordination {
                         described,
                         deletions,
                         new StreamsHeartbeats(requests, journal, creation, time::hiResClockMs),
-                        new ShareAnswers(members, described, startOffsets));
+                        new ShareAnswers(members, described, startOffsets),
+                        coordinator.ownThreads());
         shares = new JsonShares(members, admission, states, startOffsets);
         markers = new TransactionalOffsets(service, admission);
         commits =
@@ -143,7 +144,8 @@ public final class KafkaGroups implements GroupCoordination {
                         journal,
                         admission,
                         deletions,
-                        config.offsetsRetentionMinutes() != GroupsConfig.KEEP_OFFSETS);
+                        config.offsetsRetentionMinutes() != GroupsConfig.KEEP_OFFSETS,
+                        coordinator.ownThreads());
         heartbeats = new JsonHeartbeats(requests);
         descriptions = new JsonDescriptions(service, described, deletions, memory, journal);
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -27,8 +28,10 @@ final class OffsetFetches {
 
     private final GroupCoordinator coordinator;
     private final GroupAdmission admission;
+    private final Executor ownThreads;
 
-    OffsetFetches(GroupCoordinator coordinator, GroupAdmission admission) {
+    OffsetFetches(GroupCoordinator coordinator, GroupAdmission admission, Executor ownThreads) {
+        this.ownThreads = ownThreads;
         this.admission = admission;
         this.coordinator = coordinator;
     }
@@ -74,14 +77,19 @@ final class OffsetFetches {
         }
 
         private CompletableFuture<OffsetFetchResponseGroup> all(OffsetFetchRequestGroup group) {
-            return coordinator
-                    .fetchOffsets(caller, group, requireStable)
+            return fetch(group)
                     .thenApply(answer ->
                             answer.setTopics(
                                     answer.topics().stream()
                                             .filter(topic -> caller.access().sees(topic.name()))
                                             .toList()))
                     .thenApply(answer -> byId ? answer.setTopics(withIds(answer)) : answer);
+        }
+
+        private CompletableFuture<OffsetFetchResponseGroup> fetch(OffsetFetchRequestGroup group) {
+            return coordinator
+                    .fetchOffsets(caller, group, requireStable)
+                    .thenApplyAsync(found -> found, ownThreads);
         }
 
         /** Leaves out deleted topics, which have no id for the answer. */
@@ -113,8 +121,7 @@ final class OffsetFetches {
                     known.add(topic.setName(name.get()).setTopicId(topics.id(name.get())));
                 }
             }
-            return coordinator
-                    .fetchOffsets(caller, group.duplicate().setTopics(known), requireStable)
+            return fetch(group.duplicate().setTopics(known))
                     .thenApply(answer -> {
                         if (answer.errorCode() == Errors.NONE.code()) {
                             answer.topics().addAll(refused);

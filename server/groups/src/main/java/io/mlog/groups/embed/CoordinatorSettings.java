@@ -92,7 +92,6 @@ final class CoordinatorSettings {
                 Math.max(heartbeat, MOST_HEARTBEAT_INTERVAL_MS));
         settings.put(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, config.maxGroupSize());
         settings.put(GroupCoordinatorConfig.CONSUMER_GROUP_ASSIGNOR_OFFLOAD_ENABLE_CONFIG, false);
-        settings.put(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_BACKGROUND_THREADS_CONFIG, 1);
     }
 
     /**

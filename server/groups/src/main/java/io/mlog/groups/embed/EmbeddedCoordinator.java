@@ -9,13 +9,15 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.services.coordinator.TopicLoads;
 import io.mlog.services.runtime.Workers;
-import java.lang.reflect.Field;
+import java.lang.reflect.Constructor;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,14 +30,17 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.Exit;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.Timer;
@@ -49,8 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedCoordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCoordinator.class);
 
-    /** Names the broker only in Kafka's own log lines. */
-    private static final int NO_NODE_ID = -1;
+    private static final String LOG_PREFIX = "GroupCoordinator";
 
     static {
         // Kafka's unused global metrics add a shutdown hook, which throws once the JVM is stopping.
@@ -62,6 +66,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     private final Metrics metrics = new Metrics();
     private final GroupCoordinatorService service;
     private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
+    private final CoordinatorEvents events;
     private final KeptOffsets kept;
     private final GroupConfigManager configs;
     private final CoordinatorTopics known;
@@ -108,23 +113,38 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         deletion = new UnloadedDeletion(logs, loader, memory, time);
         GroupCoordinatorConfig settings = CoordinatorSettings.of(config, time, offsetsClock);
         configs = new GroupConfigManager(settings, CoordinatorSettings.share());
-        service =
-                new GroupCoordinatorService.Builder(NO_NODE_ID, settings)
-                        .withWriter(loader.newWriter())
-                        .withLoader(loader)
-                        .withTime(time)
-                        .withTimer(timer)
-                        .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
-                        .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(yammer, metrics))
-                        .withGroupConfigManager(configs)
-                        .withPersister(shareStates)
-                        .withAuthorizerPlugin(
-                                Optional.of(
-                                        Plugin.wrapInstance(
-                                                new CallerAuthorizer(), metrics, "authorizer")))
-                        .withPartitionMetadataClient(endOffsets)
+        events = new CoordinatorEvents(workers, "group-coordinator-", settings.numThreads());
+        GroupCoordinatorMetrics groupMetrics = new GroupCoordinatorMetrics(yammer, metrics);
+        Optional<Plugin<Authorizer>> authorizer =
+                Optional.of(Plugin.wrapInstance(new CallerAuthorizer(), metrics, "authorizer"));
+        runtime =
+                loader.<GroupCoordinatorShard>newRuntime(LOG_PREFIX, events, time, timer)
+                        .withCoordinatorShardBuilderSupplier(() ->
+                                new GroupCoordinatorShard.Builder(settings, configs)
+                                        .withAuthorizerPlugin(authorizer))
+                        .withCoordinatorMetrics(groupMetrics)
+                        .withSerializer(new GroupCoordinatorRecordSerde())
+                        .withWriteTimeout(Duration.ofMillis(writeTimeoutMs))
+                        .withExecutorService(
+                                workers.bounded(
+                                        "group-background",
+                                        1,
+                                        Integer.MAX_VALUE,
+                                        Workers.OnFailure.LOG))
+                        .withCachedBufferMaxBytesSupplier(settings::cachedBufferMaxBytes)
                         .build();
-        runtime = runtimeOf(service);
+        service =
+                newService(
+                        new LogContext("[" + LOG_PREFIX + "] "),
+                        settings,
+                        runtime,
+                        groupMetrics,
+                        configs,
+                        shareStates,
+                        timer,
+                        endOffsets,
+                        Optional.empty(),
+                        time);
         service.startup(() -> OffsetsTopic.PARTITIONS);
         deletedTopicsThread =
                 workers.limitedByCallers("group-deleted-topics", 1, Workers.OnFailure.LOG);
@@ -132,22 +152,24 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         feed = new TopicUpdates(known::apply, workers);
     }
 
-    // The service has no accessor for its runtime, and reflection loses the type arguments.
-    @SuppressWarnings("unchecked")
-    private static CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtimeOf(
-            GroupCoordinatorService service) {
+    /** Kafka's builder always uses its own event threads, and the constructor is not public. */
+    private static GroupCoordinatorService newService(Object... arguments) {
         try {
-            Field field = GroupCoordinatorService.class.getDeclaredField("runtime");
-            field.setAccessible(true);
-            return (CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord>)
-                    field.get(service);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Kafka's group coordinator has no field 'runtime'", e);
+            Constructor<?> constructor = GroupCoordinatorService.class.getDeclaredConstructors()[0];
+            constructor.setAccessible(true);
+            return (GroupCoordinatorService) constructor.newInstance(arguments);
+        } catch (ReflectiveOperationException | IllegalArgumentException e) {
+            throw new LinkageError("cannot construct Kafka's group coordinator", e);
         }
     }
 
     private CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime() {
         return runtime;
+    }
+
+    /** See {@link CoordinatorEvents#continueOnOwnThread}. */
+    public Executor ownThreads() {
+        return events::continueOnOwnThread;
     }
 
     /** The offsets of deleted topics. */

@@ -15,10 +15,14 @@ import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorShard;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.apache.kafka.server.util.timer.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +71,22 @@ public final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
         this.onResignation = onResignation;
     }
 
-    /** Creates the writer for the same coordinator. */
+    /** Begins the runtime of the coordinator, which loads and writes through this object. */
+    public <S extends CoordinatorShard<CoordinatorRecord>>
+            CoordinatorRuntime.Builder<S, CoordinatorRecord> newRuntime(
+                    String logPrefix, CoordinatorEvents events, Time time, Timer timer) {
+        return new CoordinatorRuntime.Builder<S, CoordinatorRecord>()
+                .withLogPrefix(logPrefix)
+                .withLogContext(new LogContext("[" + logPrefix + "] "))
+                .withEventProcessor(events)
+                .withLoader(this)
+                .withPartitionWriter(newWriter())
+                .withTime(time)
+                .withTimer(timer)
+                .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics());
+    }
+
+    /** Creates a writer for the same coordinator. */
     public PartitionWriter newWriter() {
         return new LogWriter(logs, this, records);
     }

@@ -5,7 +5,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.Coordinato
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 
 /** Kafka's measurements of its event queues, which mlog does not use. */
-public final class SilentRuntimeMetrics implements CoordinatorRuntimeMetrics {
+final class SilentRuntimeMetrics implements CoordinatorRuntimeMetrics {
     @Override
     public void recordPartitionStateChange(CoordinatorState before, CoordinatorState after) {}
 

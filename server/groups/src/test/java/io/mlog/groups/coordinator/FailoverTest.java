@@ -105,9 +105,7 @@ final class FailoverTest {
         Set<Thread> started = threadsBesides(before);
         assertThat(started)
                 .extracting(Thread::getName)
-                .contains(
-                        "group-coordinator-event-processor-0",
-                        "group-coordinator-event-processor-1");
+                .contains("group-coordinator-0", "group-coordinator-1");
         broker.close();
         for (Thread thread : started) {
             thread.join(); // it has returned, and only has to end

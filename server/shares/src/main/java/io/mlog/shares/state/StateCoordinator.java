@@ -1,14 +1,16 @@
 package io.mlog.shares.state;
 
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.groups.embed.CoordinatorEvents;
 import io.mlog.groups.embed.KafkaMetadataView;
 import io.mlog.groups.embed.LogLoader;
-import io.mlog.groups.embed.SilentRuntimeMetrics;
 import io.mlog.model.InternalTopics;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.coordinator.CoordinatorLog;
 import io.mlog.services.coordinator.TopicLoads;
+import io.mlog.services.runtime.Workers;
 import io.mlog.shares.cluster.ShareContext;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +21,14 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.share.ShareCoordinator;
 import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.ShareCoordinatorShard;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
@@ -37,7 +44,10 @@ public final class StateCoordinator {
     /** How often idle keys get a snapshot and older records are deleted. It bounds a load. */
     private static final int PRUNE_INTERVAL_MS = 30_000;
 
+    private static final String LOG_PREFIX = "ShareCoordinator";
+
     private final ShareContext broker;
+    private final Workers workers;
     private final Executor executor;
     private final int pruneIntervalMs;
     private final StateLedger ledger;
@@ -59,13 +69,14 @@ public final class StateCoordinator {
             Timer timer,
             Metrics metrics) {}
 
-    public StateCoordinator(ShareContext broker, Executor executor) {
-        this(broker, executor, PRUNE_INTERVAL_MS);
+    public StateCoordinator(ShareContext broker, Workers workers, Executor executor) {
+        this(broker, workers, executor, PRUNE_INTERVAL_MS);
     }
 
-    StateCoordinator(ShareContext broker, Executor executor, int pruneIntervalMs) {
+    StateCoordinator(ShareContext broker, Workers workers, Executor executor, int pruneIntervalMs) {
         this.pruneIntervalMs = pruneIntervalMs;
         this.broker = broker;
+        this.workers = workers;
         this.executor = executor;
         this.ledger = new StateLedger(broker.memory(), () -> broker.image().brokers().size());
         topics = new StatefulTopics(ledger);
@@ -157,15 +168,31 @@ public final class StateCoordinator {
                         new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, settings, false));
         Timer timer = new SystemTimerReaper("share-state-timer", new SystemTimer("share-state"));
         Metrics metrics = new Metrics();
-        ShareCoordinatorService service =
-                new ShareCoordinatorService.Builder(broker.brokerId(), config)
-                        .withWriter(loader.newWriter())
-                        .withLoader(loader)
-                        .withTime(Time.SYSTEM)
-                        .withTimer(timer)
-                        .withCoordinatorMetrics(new ShareCoordinatorMetrics(metrics))
-                        .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
+        ShareCoordinatorMetrics shareMetrics = new ShareCoordinatorMetrics(metrics);
+        CoordinatorEvents events = new CoordinatorEvents(workers, "share-coordinator", 1);
+        CoordinatorRuntime<ShareCoordinatorShard, CoordinatorRecord> runtime =
+                loader.<ShareCoordinatorShard>newRuntime(LOG_PREFIX, events, Time.SYSTEM, timer)
+                        .withCoordinatorShardBuilderSupplier(
+                                () -> new ShareCoordinatorShard.Builder(config))
+                        .withCoordinatorMetrics(shareMetrics)
+                        .withSerializer(new ShareCoordinatorRecordSerde())
+                        .withWriteTimeout(
+                                Duration.ofMillis(config.shareCoordinatorWriteTimeoutMs()))
+                        .withExecutorService(
+                                workers.limitedByCallers(
+                                        "share-background", 1, Workers.OnFailure.LOG))
+                        .withCachedBufferMaxBytesSupplier(
+                                config::shareCoordinatorCachedBufferMaxBytes)
                         .build();
+        ShareCoordinatorService service =
+                new ShareCoordinatorService(
+                        new LogContext("[" + LOG_PREFIX + "] "),
+                        config,
+                        runtime,
+                        shareMetrics,
+                        Time.SYSTEM,
+                        timer,
+                        loader.newWriter());
         service.startup(() -> StateTopic.PARTITIONS);
         return new Running(service, KafkaMetadataView.withShareGroups(), timer, metrics);
     }

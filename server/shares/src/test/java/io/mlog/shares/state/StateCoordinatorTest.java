@@ -14,6 +14,8 @@ import io.mlog.model.MlogException;
 import io.mlog.services.coordinator.CoordinatorLog;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.records.RecordService;
+import io.mlog.services.runtime.WakeUps;
+import io.mlog.services.runtime.Workers;
 import io.mlog.shares.TestBroker;
 import io.mlog.shares.cluster.Leaders;
 import io.mlog.shares.cluster.ShareContext;
@@ -65,6 +67,7 @@ class StateCoordinatorTest implements StateLogs {
     private final ThreadGroup threads = new ThreadGroup("coordinator");
     private final ExecutorService executor =
             Executors.newSingleThreadExecutor(task -> new Thread(threads, task));
+    private final Workers workers = new Workers(Throwable::printStackTrace);
     private final ShareContext context;
     private StateCoordinator coordinator;
     private StateClient client;
@@ -75,7 +78,7 @@ class StateCoordinatorTest implements StateLogs {
         broker.topic("jobs", 100, 1, 0, Map.of());
         broker.topic(InternalTopics.SHARE_GROUP_STATE, StateTopic.PARTITIONS, 1, 0, Map.of());
         context = broker.context(Unused.service(RecordService.class), timer);
-        coordinator = new StateCoordinator(context, executor, NEVER_MS);
+        coordinator = new StateCoordinator(context, workers, executor, NEVER_MS);
         client = new StateClient(context, new Leaders(context), new StateRequests(coordinator));
     }
 
@@ -112,6 +115,19 @@ class StateCoordinatorTest implements StateLogs {
                 .singleElement()
                 .satisfies(listener ->
                         assertThatNoException().isThrownBy(() -> listener.accept(log.endOffset())));
+    }
+
+    @Test
+    void anIdleCoordinatorWritesStateWithoutAHandOff() {
+        start();
+        Thread caller = Thread.currentThread();
+
+        Await.eventually(() -> {
+            List<CompletableFuture<Thread>> completer = new ArrayList<>();
+            WakeUps.after(
+                    () -> completer.add(write(KEY, 0, 4).thenApply(_ -> Thread.currentThread())));
+            return caller.equals(completer.getFirst().getNow(null));
+        });
     }
 
     @Test
@@ -610,7 +626,7 @@ class StateCoordinatorTest implements StateLogs {
     private void restart(int pruneIntervalMs) {
         coordinator.close();
         logs.forEach(each -> each.lead(each.leaderEpoch() + 1));
-        coordinator = new StateCoordinator(context, executor, pruneIntervalMs);
+        coordinator = new StateCoordinator(context, workers, executor, pruneIntervalMs);
         client = new StateClient(context, new Leaders(context), new StateRequests(coordinator));
         coordinator.update();
     }
