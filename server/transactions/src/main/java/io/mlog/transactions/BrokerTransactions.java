@@ -9,6 +9,7 @@ import io.mlog.services.Feature;
 import io.mlog.services.cluster.FindingReport;
 import io.mlog.services.metrics.Samples;
 import io.mlog.services.runtime.ScheduledTimer;
+import io.mlog.services.runtime.SerialTasks;
 import io.mlog.services.transactions.ProducerIdentity;
 import io.mlog.services.transactions.TransactionService;
 import java.util.List;
@@ -33,12 +34,14 @@ public final class BrokerTransactions implements Feature {
         BrokerConfig config = broker.config();
 
         timer = broker.workers().timer("mlog-transactions");
+        SerialTasks owner = new SerialTasks(task -> timer.after(0, task));
         CoordinatorContext context =
                 new CoordinatorContext(
                         broker.self().brokerId(),
                         config.transactions(),
                         broker.memory(),
-                        timer,
+                        owner,
+                        owner.timer(timer),
                         broker.clock(),
                         broker.clock(),
                         producerIds,

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Brings the markers of one decided transaction to the leaders of its partitions, and tries each
  * until it is committed, its topic is gone for good, or the coordinator ends. A marker follows its
  * topic's ID to another name. For a deleted topic that is kept, the outcome goes into the metadata
- * instead ({@link KeptTransactions}). Owner: the coordinator's thread.
+ * instead ({@link KeptTransactions}). Owner: {@link CoordinatorContext#owner}.
  */
 final class MarkerDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
@@ -89,7 +89,7 @@ final class MarkerDelivery {
         }
         missing.forEach(marker -> send(marker, 1));
         if (missing.isEmpty()) {
-            context.execute(() -> done.complete(null));
+            context.executeShort(() -> done.complete(null));
         }
     }
 
@@ -109,7 +109,7 @@ final class MarkerDelivery {
         if (!done.isDone()) {
             write(marker)
                     .whenComplete((written, failure) ->
-                            context.execute(() -> answered(marker, attempt, failure)));
+                            context.executeShort(() -> answered(marker, attempt, failure)));
         }
     }
 

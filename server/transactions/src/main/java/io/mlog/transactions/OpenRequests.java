@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests that a runner has not answered yet. One that meets a change of its transaction is
  * held until that is committed, where Kafka would send its client away to try again; none is open
- * for longer than {@value #PATIENCE_MS} ms. Owner: the coordinator's thread.
+ * for longer than {@value #PATIENCE_MS} ms. Owner: {@link CoordinatorContext#owner}.
  */
 final class OpenRequests {
     static final long PATIENCE_MS = 5_000;

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * One leadership of a partition of {@code __transaction_state}: reads and appends its records, and
- * tells when they are committed. Owner: the coordinator's thread.
+ * tells when they are committed. Owner: {@link CoordinatorContext#owner}.
  */
 final class StateLog {
     private static final int MAX_BATCH_BYTES = 64 << 20;
@@ -41,7 +41,7 @@ final class StateLog {
         this.epoch = epoch;
         this.context = context;
         this.registration =
-                log.onHighWatermark(epoch, offset -> context.execute(() -> committed(offset)));
+                log.onHighWatermark(epoch, offset -> context.executeShort(() -> committed(offset)));
     }
 
     /** The leader epoch, which is the coordinator's epoch too. */

@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The coordinator of this broker: a {@link TransactionRunner} for each partition of {@code
  * __transaction_state} that it leads. Nothing runs before that topic exists.
  *
- * <p>Any thread may call, and is not blocked; the runners belong to the timer's thread. Requests
+ * <p>Any thread may call, and is not blocked; the runners belong to the context's owner. Requests
  * are answered as {@link io.mlog.services.transactions.TransactionService} says.
  */
 public final class TransactionCoordinator {
@@ -124,14 +125,16 @@ public final class TransactionCoordinator {
     }
 
     public CompletableFuture<List<Transaction>> list() {
-        return inTurn(() -> {
-            followLeaderships();
-            return CompletableFuture.completedFuture(
-                    runners.values().stream()
-                            .flatMap(runner -> runner.all().stream())
-                            .map(this::withPresentNames)
-                            .toList());
-        });
+        return inTurn(
+                context::execute,
+                () -> {
+                    followLeaderships();
+                    return CompletableFuture.completedFuture(
+                            runners.values().stream()
+                                    .flatMap(runner -> runner.all().stream())
+                                    .map(this::withPresentNames)
+                                    .toList());
+                });
     }
 
     /**
@@ -174,8 +177,13 @@ public final class TransactionCoordinator {
     }
 
     private <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> call) {
+        return inTurn(context::executeShort, call);
+    }
+
+    private static <T> CompletableFuture<T> inTurn(
+            Executor owner, Supplier<CompletableFuture<T>> call) {
         CompletableFuture<CompletableFuture<T>> begun = new CompletableFuture<>();
-        context.execute(() -> {
+        owner.execute(() -> {
             try {
                 begun.complete(call.get());
             } catch (MlogException refusal) {

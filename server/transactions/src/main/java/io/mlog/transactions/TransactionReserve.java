@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /**
  * Admits the ids and transactions that the memory limit of one {@link TransactionMachine} rejects,
- * within each user's part of a reserve. Owner: the coordinator's thread.
+ * within each user's part of a reserve. Owner: {@link CoordinatorContext#owner}.
  *
  * <p>A partition's leader begins a transaction without naming the user. So only the producers that
  * a user has initialized last can use the reserve for transactions.

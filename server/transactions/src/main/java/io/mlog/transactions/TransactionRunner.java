@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out what the {@link TransactionMachine} of one partition of {@code __transaction_state}
  * decides, for one leadership: appends records, answers when they are committed, has markers
- * delivered, and aborts what is open for too long. Owner: the coordinator's thread.
+ * delivered, and aborts what is open for too long. Owner: {@link CoordinatorContext#owner}.
  *
  * <pre>
  * LOADING ── all is read and committed ─► SERVING
@@ -107,7 +107,7 @@ final class TransactionRunner implements PartitionLoad.Target {
     // ---- the leadership
 
     void load() {
-        load.run();
+        context.execute(load::run);
     }
 
     /** Reads once in each turn, so that the other runners continue. */

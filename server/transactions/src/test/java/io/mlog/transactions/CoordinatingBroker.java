@@ -29,6 +29,7 @@ import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.PartitionSettings;
 import io.mlog.partitions.ReplayedProducers;
 import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.runtime.SerialTasks;
 import io.mlog.services.transactions.Enlistment;
 import io.mlog.services.transactions.MarkerCommand;
 import io.mlog.services.transactions.ProducerIdentity;
@@ -67,6 +68,7 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
     final TransactionCoordinator coordinator;
     final MemoryBudget memory = new MemoryBudget(1 << 30);
     long clockAheadMs;
+    int handOffs;
     boolean flushes = true;
 
     private final ManualTimer time = new ManualTimer();
@@ -91,12 +93,18 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
                         marker -> {
                             throw new AssertionError("there are no groups");
                         });
+        SerialTasks owner =
+                new SerialTasks(task -> {
+                    handOffs++;
+                    time.after(0, task);
+                });
         context =
                 new CoordinatorContext(
                         1,
                         TransactionLimits.DEFAULTS,
                         memory,
-                        time,
+                        owner,
+                        owner.timer(time),
                         () -> time.instant().plusMillis(clockAheadMs),
                         DeletionClock.UNCHECKED,
                         () ->

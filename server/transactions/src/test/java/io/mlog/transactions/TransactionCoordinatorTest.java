@@ -16,6 +16,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.transactions.Enlistment;
 import io.mlog.services.transactions.MarkerCommand;
 import io.mlog.services.transactions.ProducerIdentity;
@@ -97,6 +98,24 @@ final class TransactionCoordinatorTest {
         assertThat(markerArrives().commit()).isFalse();
         assertThat(second).isCompletedWithValue(new ProducerIdentity(0, (short) 2));
         assertThat(refusal(commit())).isEqualTo(ErrorCode.PRODUCER_FENCED);
+    }
+
+    @Test
+    void aTransactionNeedsNoHandOffToTheCoordinatorsThread() {
+        int before = broker.handOffs;
+        TransactionalProducer producer = new TransactionalProducer(ID, 0, (short) 0);
+
+        WakeUps.after(() -> {
+            var _ = coordinator.add(producer, List.of(HERE), TransactionVersion.V2);
+        });
+        broker.pass(0);
+        WakeUps.after(() -> {
+            var _ = coordinator.end(producer, true, TransactionVersion.V2);
+        });
+        broker.pass(0);
+
+        assertThat(broker.handOffs).isEqualTo(before);
+        assertThat(described().state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
     }
 
     @Test

@@ -41,6 +41,7 @@ import io.mlog.records.Room;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.records.RecordService;
 import io.mlog.services.replication.ReplicaIdentity;
+import io.mlog.services.runtime.SerialTasks;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.log.LogRepair.Loss;
 import io.mlog.tiering.Tiering;
@@ -188,12 +189,15 @@ final class BrokerLife {
                             throw new Violation("there are no groups for " + marker);
                         });
         MemoryBudget memory = new MemoryBudget(MemoryBudget.forHeap(256L << 20));
+        OrderedTimer timer = new OrderedTimer(lifetime);
+        SerialTasks owner = new SerialTasks(task -> timer.after(0, task));
         CoordinatorContext coordination =
                 new CoordinatorContext(
                         machine.id(),
                         TransactionLimits.DEFAULTS,
                         memory,
-                        new OrderedTimer(lifetime),
+                        owner,
+                        owner.timer(timer),
                         machine.clock(),
                         DeletionClock.UNCHECKED,
                         new ProducerIds(seat)::next,
