@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.services.metrics.Metrics;
 import io.mlog.services.runtime.Workers.OnFailure;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -46,6 +47,44 @@ final class WorkersTest {
         workers.timer("timer").after(0, this::fail);
 
         assertThat(fatal.join()).isSameAs(bug);
+    }
+
+    @Test
+    void timeoutsThatAreCancelledNeitherWakeTheTimerNorAccumulate() {
+        ScheduledTimer timer = workers.timer("timeouts");
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        timer.after(0, () -> thread.complete(Thread.currentThread()));
+        long id = thread.join().threadId();
+        Metrics metrics = new Metrics();
+        metrics.add(workers);
+
+        for (int i = 0; i < 2_000; i++) {
+            Timer.Cancellable timeout = timer.after(600_000, this::fail);
+            Thread.yield();
+            timeout.cancel();
+        }
+
+        assertThat(ManagementFactory.getThreadMXBean().getThreadInfo(id).getWaitedCount())
+                .isLessThan(10);
+        for (int i = 1; i <= 100; i++) {
+            timer.after(600_000 - 1_000 * i, this::fail).cancel();
+        }
+        assertThat(new String(metrics.scrape(), StandardCharsets.UTF_8).lines())
+                .contains("mlog_executor_queued_tasks{executor=\"timeouts\"} 1.0");
+    }
+
+    @Test
+    void aCancelledTaskThatStaysInTheQueueDoesNotRun() {
+        ScheduledTimer timer = workers.timer("timeouts");
+        CompletableFuture<Boolean> later = new CompletableFuture<>();
+        timer.after(0, release::join);
+        timer.after(1, this::fail).cancel();
+        timer.after(2, () -> later.complete(true));
+
+        release.complete(true);
+        later.join();
+
+        assertThat(fatal).isNotDone();
     }
 
     @Test
