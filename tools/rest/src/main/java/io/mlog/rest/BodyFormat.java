@@ -13,12 +13,4 @@ interface BodyFormat {
 
     /** Throws a {@link Problem} that names the first invalid record. */
     List<PostedRecord> parse(Bytes body);
-
-    static long count(ByteBuffer body, char wanted) {
-        long count = 0;
-        for (int i = body.position(); i < body.limit(); i++) {
-            count += body.get(i) == wanted ? 1 : 0;
-        }
-        return count;
-    }
 }

@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import io.mlog.protocol.RecordHeader;
 import io.mlog.client.Records;
 import io.mlog.model.Acks;
 import io.mlog.model.KeyHash;
@@ -127,11 +128,11 @@ final class Delivery {
 
     private static long sizeBytes(PostedRecord posted) {
         // The record counts a header's name in characters, which have up to three bytes.
-        return RECORD_FRAMING_BYTES
-                + posted.record().sizeBytes()
-                + posted.record().headers().stream()
-                        .mapToLong(header -> HEADER_FRAMING_BYTES + 2L * header.key().length())
-                        .sum();
+        long bytes = (long) RECORD_FRAMING_BYTES + posted.record().sizeBytes();
+        for (RecordHeader header : posted.record().headers()) {
+            bytes += HEADER_FRAMING_BYTES + 2L * header.key().length();
+        }
+        return bytes;
     }
 
     private void acknowledged(List<PostedRecord> batch, long baseOffset) {

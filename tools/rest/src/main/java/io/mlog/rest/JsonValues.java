@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -80,23 +81,29 @@ final class JsonValues {
 
     /** The text of the string, number or boolean at a path such as {@code ship.city}. */
     Optional<String> field(Bytes json, String path) {
-        return read(json, parser -> find(parser, path + "."));
+        return read(json, parser -> Optional.ofNullable(find(parser, path, 0)));
     }
 
-    /** Every name in {@code path} ends with a dot. A name in the JSON may contain dots too. */
-    private static Optional<String> find(JsonParser parser, String path) throws IOException {
+    /** Follows the path from index {@code at} on. A name in the JSON may contain dots too. */
+    private static @Nullable String find(JsonParser parser, String path, int at)
+            throws IOException {
         JsonToken token = parser.currentToken();
-        if (path.isEmpty() || token != JsonToken.START_OBJECT) {
+        boolean arrived = at > path.length();
+        if (arrived || token != JsonToken.START_OBJECT) {
             parser.skipChildren();
-            return path.isEmpty() && token.isScalarValue() && token != JsonToken.VALUE_NULL
-                    ? Optional.of(parser.getText())
-                    : Optional.empty();
+            return arrived && token.isScalarValue() && token != JsonToken.VALUE_NULL
+                    ? parser.getText()
+                    : null;
         }
-        Optional<String> found = Optional.empty();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        String found = null;
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            int end = at + name.length();
             parser.nextToken();
-            if (found.isEmpty() && path.startsWith(name + ".")) {
-                found = find(parser, path.substring(name.length() + 1));
+            if (found == null
+                    && path.startsWith(name, at)
+                    && (end == path.length() || path.charAt(end) == '.')) {
+                found = find(parser, path, end + 1);
             } else {
                 parser.skipChildren();
             }

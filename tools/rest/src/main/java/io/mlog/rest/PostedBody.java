@@ -87,9 +87,9 @@ final class PostedBody implements BodyFormat {
         return switch (input) {
             case VALUE -> 1;
             case NDJSON, LINES ->
-                    Math.min(PostedRecord.MAX_PER_REQUEST, 1 + BodyFormat.count(body, '\n'));
+                    Math.min(PostedRecord.MAX_PER_REQUEST, 1 + ByteSearch.count(body, '\n'));
             case RECORDS ->
-                    Math.min(BodyFormat.count(body, '{'), body.remaining() / MIN_OBJECT_BYTES);
+                    Math.min(ByteSearch.count(body, '{'), body.remaining() / MIN_OBJECT_BYTES);
         };
     }
 
@@ -104,10 +104,13 @@ final class PostedBody implements BodyFormat {
         List<PostedRecord> records = new ArrayList<>();
         int start = 0;
         for (int number = 1; start < text.length(); number++) {
-            int end = start;
-            while (end < text.length() && text.array()[text.offset() + end] != '\n') {
-                end++;
-            }
+            int end =
+                    ByteSearch.indexOf(
+                                    text.array(),
+                                    text.offset() + start,
+                                    text.offset() + text.length(),
+                                    '\n')
+                            - text.offset();
             boolean crlf = end > start && text.array()[text.offset() + end - 1] == '\r';
             add(records, number, slice(text, start, crlf ? end - 1 : end));
             start = end + 1;

@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.protocol.Bytes;
@@ -7,15 +8,7 @@ import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.services.text.JsonText;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.HexFormat;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,27 +19,33 @@ final class RecordLines {
     /** Longer text is sent as base64 if escaping its control characters would double its size. */
     private static final int LARGE_TEXT_BYTES = 64 << 10;
 
-    private static final int ESCAPE_BYTES = 6;
-    private static final int LINE_END_BYTES = 512;
+    /** What the names and numbers of a line usually add to a record. */
+    private static final int LINE_BYTES = 100;
 
-    private final Buffer out = new Buffer();
+    private static final byte[] PARTITION = utf8("{\"partition\":");
+    private static final byte[] OFFSET = utf8(",\"offset\":");
+    private static final byte[] TIMESTAMP = utf8(",\"timestampMs\":");
+    private static final byte[] HEADERS = utf8(",\"headers\":[");
+    private static final byte[] HEADER_KEY = utf8("{\"key\":");
+    private static final Field KEY = new Field("key");
+    private static final Field VALUE = new Field("value");
+
+    private final JsonBuffer out = new JsonBuffer();
     private final boolean events;
     private final int maxBytes;
     private final long maxRecords;
     private int records;
 
-    private static final class Buffer extends ByteArrayOutputStream {
-        /** Leaves room for the end of the line, which would otherwise double a large buffer. */
-        void writeLarge(byte[] bytes) {
-            int needed = count + bytes.length + LINE_END_BYTES;
-            if (needed > buf.length) {
-                buf = Arrays.copyOf(buf, Math.max(needed, count + count / 2));
-            }
-            writeBytes(bytes);
-        }
+    /** The beginnings of a field that has text, base64 or null. */
+    private static final class Field {
+        final byte[] text;
+        final byte[] base64;
+        final byte[] absent;
 
-        ByteBuffer view() {
-            return ByteBuffer.wrap(buf, 0, count);
+        Field(String name) {
+            text = utf8(",\"" + name + "\":\"");
+            base64 = utf8(",\"" + name + "Base64\":\"");
+            absent = utf8(",\"" + name + "\":null");
         }
     }
 
@@ -81,13 +80,22 @@ final class RecordLines {
         return out.view();
     }
 
+    /** Makes room for the lines of records with this total size, so that they are copied once. */
+    void expect(int count, long recordBytes) {
+        long lineBytes = recordBytes + recordBytes / 4 + (long) LINE_BYTES * count;
+        out.reserve(Math.clamp(lineBytes, 0, Math.max(0, bytesLeft()) + maxBytes / 64));
+    }
+
     /** Adds a record; {@code after} is the position after it. */
     void add(int partition, FetchedRecord record, DecodedRecord decoded, Cursor after) {
         if (events) {
             write("id: " + after.text() + "\ndata: ");
         }
         fields(partition, record, decoded);
-        write(events ? "}\n\n" : "}\n");
+        out.raw('}').raw('\n');
+        if (events) {
+            out.raw('\n');
+        }
         records++;
     }
 
@@ -109,68 +117,52 @@ final class RecordLines {
     }
 
     private void fields(int partition, FetchedRecord record, DecodedRecord decoded) {
-        write(
-                "{\"partition\":"
-                        + partition
-                        + ",\"offset\":"
-                        + record.offset()
-                        + ",\"timestampMs\":"
-                        + record.timestampMs());
-        field("key", record.key());
-        field("value", record.value());
-        String before = ",\"headers\":[";
-        for (RecordHeader header : record.headers()) {
-            write(before + "{\"key\":" + JsonText.of(header.key()));
-            field("value", header.value());
-            write("}");
-            before = ",";
+        out.raw(PARTITION).number(partition);
+        out.raw(OFFSET).number(record.offset());
+        out.raw(TIMESTAMP).number(record.timestampMs());
+        field(KEY, record.key());
+        field(VALUE, record.value());
+        if (!record.headers().isEmpty()) {
+            headers(record.headers());
         }
-        write(record.headers().isEmpty() ? "" : "]");
-        decodedFields(decoded.key(), "decodedKey", "decodeKeyError");
-        decodedFields(decoded.value(), "decoded", "decodeError");
+        decoded.key().ifPresent(part -> decodedFields(part, "decodedKey", "decodeKeyError"));
+        decoded.value().ifPresent(part -> decodedFields(part, "decoded", "decodeError"));
+    }
+
+    private void headers(List<RecordHeader> headers) {
+        out.raw(HEADERS);
+        for (RecordHeader header : headers) {
+            out.raw(HEADER_KEY).raw('"');
+            var _ = out.escaped(Bytes.utf8(header.key()));
+            out.raw('"');
+            field(VALUE, header.value());
+            out.raw('}').raw(',');
+        }
+        out.truncate(out.size() - 1);
+        out.raw(']');
     }
 
     void write(String text) {
-        out.writeBytes(text.getBytes(UTF_8));
+        out.raw(text);
     }
 
-    private void decodedFields(Optional<DecodedRecord.Part> part, String name, String errorName) {
-        part.flatMap(DecodedRecord.Part::json)
-                .ifPresent(json -> {
-                    write(",\"" + name + "\":");
-                    out.writeLarge(json.getBytes(UTF_8));
-                });
-        part.flatMap(DecodedRecord.Part::problem)
+    private void decodedFields(DecodedRecord.Part part, String name, String errorName) {
+        part.json().ifPresent(json -> out.raw(",\"" + name + "\":").raw(json));
+        part.problem()
                 .ifPresent(problem -> write(",\"" + errorName + "\":" + JsonText.of(problem)));
     }
 
-    private void field(String name, @Nullable Bytes bytes) {
+    private void field(Field field, @Nullable Bytes bytes) {
         if (bytes == null) {
-            write(",\"" + name + "\":null");
-        } else if (isUtf8(bytes) && !isCostlyAsText(bytes)) {
-            write(",\"" + name + "\":\"");
-            escape(bytes);
-            write("\"");
-        } else {
-            write(",\"" + name + "Base64\":\"");
-            ByteBuffer encoded =
-                    Base64.getEncoder()
-                            .encode(ByteBuffer.wrap(bytes.array(), bytes.offset(), bytes.length()));
-            out.write(encoded.array(), 0, encoded.limit());
-            write("\"");
+            out.raw(field.absent);
+            return;
         }
-    }
-
-    /** Decodes in pieces, so that a large value is not copied. */
-    private static boolean isUtf8(Bytes bytes) {
-        CharsetDecoder decoder = UTF_8.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(bytes.array(), bytes.offset(), bytes.length());
-        CharBuffer piece = CharBuffer.allocate(Math.clamp(bytes.length(), 2, 4096));
-        CoderResult result;
-        do {
-            result = decoder.decode(in, piece.clear(), true);
-        } while (result.isOverflow());
-        return !result.isError();
+        int start = out.size();
+        if (isCostlyAsText(bytes) || !out.raw(field.text).escaped(bytes)) {
+            out.truncate(start);
+            out.raw(field.base64).base64(bytes);
+        }
+        out.raw('"');
     }
 
     private static boolean isCostlyAsText(Bytes bytes) {
@@ -179,7 +171,8 @@ final class RecordLines {
         }
         long addedBytes = 0;
         for (int i = 0; i < bytes.length(); i++) {
-            addedBytes += isControl(bytes.array()[bytes.offset() + i]) ? ESCAPE_BYTES - 1 : 0;
+            addedBytes +=
+                    isControl(bytes.array()[bytes.offset() + i]) ? JsonBuffer.ESCAPE_BYTES - 1 : 0;
         }
         return addedBytes > bytes.length();
     }
@@ -188,28 +181,7 @@ final class RecordLines {
         return value >= 0 && value < ' ';
     }
 
-    private void escape(Bytes text) {
-        byte[] array = text.array();
-        int end = text.offset() + text.length();
-        int plainStart = text.offset();
-        for (int i = plainStart; i < end; i++) {
-            if (isControl(array[i]) || array[i] == '"' || array[i] == '\\') {
-                out.write(array, plainStart, i - plainStart);
-                write(escaped(array[i]));
-                plainStart = i + 1;
-            }
-        }
-        out.write(array, plainStart, end - plainStart);
-    }
-
-    private static String escaped(byte value) {
-        return switch (value) {
-            case '"' -> "\\\"";
-            case '\\' -> "\\\\";
-            case '\n' -> "\\n";
-            case '\r' -> "\\r";
-            case '\t' -> "\\t";
-            default -> "\\u00" + HexFormat.of().toHexDigits(value);
-        };
+    private static byte[] utf8(String text) {
+        return text.getBytes(UTF_8);
     }
 }

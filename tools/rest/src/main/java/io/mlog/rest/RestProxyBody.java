@@ -62,7 +62,7 @@ final class RestProxyBody implements BodyFormat {
 
     @Override
     public long maxObjects(ByteBuffer body) {
-        return Math.min(PostedRecord.MAX_PER_REQUEST, BodyFormat.count(body, '{'));
+        return Math.min(PostedRecord.MAX_PER_REQUEST, ByteSearch.count(body, '{'));
     }
 
     @Override
