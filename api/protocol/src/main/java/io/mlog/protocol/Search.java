@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.TopicId;
 import io.mlog.model.Operation;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,9 @@ public final class Search {
      * @param oldestFirst whether to search each span from its start instead of its end
      * @param columns up to {@link #MAX_COLUMNS} fields, named as in {@code where}, to return in
      *     each match's {@code cells}
+     * @param fetchBytes if present, the step serves as a filtered fetch: it ends after about this
+     *     many bytes of matches or after 50 ms, does not wait for other searches, and reports
+     *     deleted offsets as OFFSET_OUT_OF_RANGE; requires {@code oldestFirst}
      */
     @Sent(to = Destination.EACH_BROKER, impact = Impact.READ)
     @Requires.Topic(Operation.READ)
@@ -45,7 +49,8 @@ public final class Search {
             @Default("50") int maxCount,
             @RejectNull OptionalInt cutBytes,
             @OmitDefault boolean oldestFirst,
-            @OmitDefault List<String> columns)
+            @OmitDefault List<String> columns,
+            @RejectNull OptionalInt fetchBytes)
             implements RpcRequest<Response> {
         public Request {
             spans = List.copyOf(spans);
@@ -54,6 +59,10 @@ public final class Search {
                     columns.size() <= MAX_COLUMNS,
                     "a search can have at most " + MAX_COLUMNS + " columns, not " + columns.size());
             columns.forEach(column -> RecordFilter.checkText("columns", Optional.of(column)));
+            Range.check("fetchBytes", fetchBytes.orElse(1), 1, Integer.MAX_VALUE);
+            Range.check(
+                    fetchBytes.isEmpty() || oldestFirst,
+                    "field 'fetchBytes' requires 'oldestFirst'");
             Range.check("maxCount", maxCount, 1, MAX_COUNT);
             Range.check("cutBytes", cutBytes.orElse(0), 0, Integer.MAX_VALUE);
             Range.check(
@@ -62,6 +71,26 @@ public final class Search {
             Range.check(
                     spans.stream().map(Span::partition).distinct().count() == spans.size(),
                     "field 'spans' lists a partition twice");
+        }
+
+        /** Creates a request without {@code fetchBytes}. */
+        public Request(
+                String topic,
+                RecordFilter filter,
+                List<Span> spans,
+                int maxCount,
+                OptionalInt cutBytes,
+                boolean oldestFirst,
+                List<String> columns) {
+            this(
+                    topic,
+                    filter,
+                    spans,
+                    maxCount,
+                    cutBytes,
+                    oldestFirst,
+                    columns,
+                    OptionalInt.empty());
         }
 
         /**
@@ -80,16 +109,25 @@ public final class Search {
      * @param oldestFirst the order that the broker used; earlier releases know only newest first
      * @param extended confirms that the broker applied {@code where}, formats or {@code columns};
      *     earlier releases ignore them
+     * @param topicId confirms that the broker applied {@code fetchBytes}, which release 0.4.0
+     *     ignores
      */
     public record Response(
             @Default List<Match> matches,
             @Default List<Span> rest,
             @OmitDefault boolean oldestFirst,
-            @OmitDefault boolean extended)
+            @OmitDefault boolean extended,
+            @RejectNull Optional<TopicId> topicId)
             implements RpcResponse {
         public Response {
             matches = List.copyOf(matches);
             rest = List.copyOf(rest);
+        }
+
+        /** Creates the response to a request without {@code fetchBytes}. */
+        public Response(
+                List<Match> matches, List<Span> rest, boolean oldestFirst, boolean extended) {
+            this(matches, rest, oldestFirst, extended, Optional.empty());
         }
     }
 

@@ -73,7 +73,7 @@ final class ForwardScan implements Scan {
     /** Retention may have passed the start of the span. */
     private void recover(MlogException failure) {
         long start = logs.status(partition).map(PartitionStatus::logStartOffset).orElse(state.from);
-        if (start > state.from) {
+        if (start > state.from && !test.isFetch()) {
             searchedTo = start;
         } else {
             state.fail(failure);
@@ -104,6 +104,7 @@ final class ForwardScan implements Scan {
         public boolean visit(CommittedReader.Batch batch) {
             Iterator<LogRecord> records = batch.records();
             work.pace.passed(batch.sizeBytes());
+            work.batchMemory = batch.memory();
             long openedBytes = 0;
             while (records.hasNext()) {
                 FetchedRecord record = FetchedRecords.fetched(records.next());
@@ -131,7 +132,7 @@ final class ForwardScan implements Scan {
                 matchBytes += RecordTest.weight(match);
             }
             return state.matches.size() < test.maxCount()
-                    && matchBytes < RecordTest.MAX_MATCH_BYTES
+                    && matchBytes < test.maxBytes()
                     && !work.isTooSlow();
         }
     }

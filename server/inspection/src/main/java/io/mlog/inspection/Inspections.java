@@ -1,5 +1,9 @@
 package io.mlog.inspection;
 
+import java.util.stream.Stream;
+import java.util.Optional;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.RecordFilter;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.DiskReport;
 import io.mlog.model.ErrorCode;
@@ -48,6 +52,7 @@ import java.util.function.Supplier;
  */
 public final class Inspections {
     private static final int MAX_WAITING_SEARCHES = 8;
+    private static final int MAX_WAITING_FILTERS = 256;
     private static final int MAX_WAITING_LOOKUPS = 64;
     private static final int MAX_WAITING_CONVERSIONS = 256;
 
@@ -60,6 +65,7 @@ public final class Inspections {
     private final MemoryBudget memory;
     private final Backlog convertingBytes = new Backlog();
     private final SharedThread searches;
+    private final SharedThread filters;
     private final Executor lookups;
     private final SharedThread conversions;
     private final Executor sums;
@@ -95,34 +101,61 @@ public final class Inspections {
         this.memory = memory;
         Workers workers = services.workers();
         this.searches = new SharedThread(workers, "mlog-search", MAX_WAITING_SEARCHES);
+        this.filters = new SharedThread(workers, "mlog-filter", MAX_WAITING_FILTERS);
         this.lookups = workers.bounded("mlog-lookup", 1, MAX_WAITING_LOOKUPS, OnFailure.LOG);
         this.conversions = new SharedThread(workers, "mlog-convert", MAX_WAITING_CONVERSIONS);
         this.sums = workers.bounded("mlog-sums", 1, MAX_WAITING_LOOKUPS, OnFailure.LOG);
     }
 
-    /** Runs one step of a record search. */
+    /** Runs one step of a record search. Filtered fetches do not wait for the longer steps. */
     public CompletableFuture<Search.Response> search(Search.Request request, Caller caller) {
-        return searches.submit(
+        Function<RecordConversion, Search.Response> step =
+                conversion -> {
+                    Function<FetchedRecord, DecodedRecord> decoding = _ -> DecodedRecord.NONE;
+                    if (request.filter().decode()) {
+                        SchemaService.Decoder decoder =
+                                services.schemas().decoder(request.topic(), caller);
+                        decoding = record -> conversion.decode(record, decoder);
+                    }
+                    return new SearchStep(logs, request, decoding, memory).run();
+                };
+        return converting(
+                request.fetchBytes().isPresent() ? filters : searches,
                 caller.principal(),
                 request.topic(),
-                () -> {
-                    try (RecordConversion conversion =
-                            new RecordConversion(memory, OptionalInt.empty())) {
-                        Function<FetchedRecord, DecodedRecord> decoding = _ -> DecodedRecord.NONE;
-                        if (request.filter().decode()) {
-                            SchemaService.Decoder decoder =
-                                    services.schemas().decoder(request.topic(), caller);
-                            decoding = record -> conversion.decode(record, decoder);
-                        }
-                        return new SearchStep(logs, request, decoding, memory).run();
-                    }
-                });
+                OptionalInt.empty(),
+                request.fetchBytes().isPresent() ? sizeBytes(request) : 0,
+                step);
+    }
+
+    private static long sizeBytes(Search.Request request) {
+        RecordFilter filter = request.filter();
+        long chars =
+                Stream.concat(
+                                Stream.of(
+                                                filter.contains(),
+                                                filter.header(),
+                                                filter.field(),
+                                                filter.where())
+                                        .flatMap(Optional::stream),
+                                request.columns().stream())
+                        .mapToLong(String::length)
+                        .sum();
+        long errorChars =
+                request.spans().stream()
+                        .flatMap(span -> span.error().stream())
+                        .mapToLong(error -> error.message().length())
+                        .sum();
+        return 2 * (chars + errorChars)
+                + filter.key().map(Bytes::length).orElse(0)
+                + RECORD_BYTES * (1L + request.spans().size());
     }
 
     /** Decodes records with their schemas. */
     public CompletableFuture<DecodeRecords.Response> decode(
             DecodeRecords.Request request, Caller caller) {
         return converting(
+                conversions,
                 caller.principal(),
                 request.topic(),
                 request.maxBytes(),
@@ -140,6 +173,7 @@ public final class Inspections {
     public CompletableFuture<EncodeValues.Response> encode(
             EncodeValues.Request request, Caller caller) {
         return converting(
+                conversions,
                 caller.principal(),
                 request.topic(),
                 request.maxBytes(),
@@ -157,6 +191,7 @@ public final class Inspections {
 
     /** Counts a request while it waits. One is admitted however large it is. */
     private <T> CompletableFuture<T> converting(
+            SharedThread thread,
             String principal,
             String topic,
             OptionalInt maxResultBytes,
@@ -165,10 +200,12 @@ public final class Inspections {
         long freeBytes =
                 memory.shareBytes(MemoryKind.WAITING_REQUESTS)
                         - memory.usedBytes(MemoryKind.WAITING_REQUESTS);
-        if (!convertingBytes.tryAdd(principal, topic, bytes, convertingBytes.total() + freeBytes)) {
+        if (bytes > 0
+                && !convertingBytes.tryAdd(
+                        principal, topic, bytes, convertingBytes.total() + freeBytes)) {
             throw new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "too many records are waiting to be decoded or encoded on this broker; retry later");
+                    "too many records are waiting to be filtered, decoded or encoded on this broker; retry later");
         }
         memory.add(MemoryKind.WAITING_REQUESTS, bytes);
         Runnable release =
@@ -184,7 +221,7 @@ public final class Inspections {
                     }
                 };
         try {
-            return conversions.submit(principal, topic, task).whenComplete((_, _) -> release.run());
+            return thread.submit(principal, topic, task).whenComplete((_, _) -> release.run());
         } catch (MlogException busy) {
             release.run();
             throw busy;

@@ -1,5 +1,6 @@
 package io.mlog.inspection;
 
+import io.mlog.records.RecordsCheck;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -31,6 +32,7 @@ final class LedLogs {
     /** Opening a page must not fill the heap, as one well compressed record could. */
     private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
+    private static final long FETCH_TIMEOUT_MS = 1_000;
     private static final long MEMORY_WAIT_MS = 5_000;
 
     private final Services services;
@@ -83,6 +85,10 @@ final class LedLogs {
                 : Optional.empty();
     }
 
+    void countSent(TopicPartition partition, long bytes) {
+        services.records().countSent(partition, bytes);
+    }
+
     List<OffsetGap> gaps(TopicPartition partition) {
         return services.topics().metadata().gaps(partition);
     }
@@ -102,11 +108,24 @@ final class LedLogs {
     }
 
     CommittedReader reader(MemoryBudget memory) {
+        return reader(memory, MAX_DECOMPRESSED_BYTES, patienceMs);
+    }
+
+    /**
+     * A reader that opens every batch that a fetch can. Its timeout is short, because other
+     * consumers wait for its thread.
+     */
+    CommittedReader fetchReader(MemoryBudget memory) {
+        return reader(memory, RecordsCheck.MAX_DECOMPRESSED_BYTES, () -> FETCH_TIMEOUT_MS);
+    }
+
+    private CommittedReader reader(
+            MemoryBudget memory, int maxDecompressedBytes, LongSupplier timeoutMs) {
         return new CommittedReader(
                 services.records(),
                 new WorkMemory(memory, MEMORY_WAIT_MS),
-                MAX_DECOMPRESSED_BYTES,
-                patienceMs);
+                maxDecompressedBytes,
+                timeoutMs);
     }
 
     private <T> T await(CompletableFuture<T> result) {

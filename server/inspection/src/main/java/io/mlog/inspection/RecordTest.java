@@ -1,5 +1,6 @@
 package io.mlog.inspection;
 
+import io.mlog.records.Room;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
@@ -33,6 +34,7 @@ final class RecordTest {
     static final class Work {
         final SearchPace pace;
         long bytes;
+        Room batchMemory = Room.UNSHARED;
         private long spentNanos;
 
         Work(SearchPace pace) {
@@ -59,20 +61,30 @@ final class RecordTest {
         return request.maxCount();
     }
 
+    /** The weight of matches at which a window or a response ends. */
+    int maxBytes() {
+        return Math.min(MAX_MATCH_BYTES, request.fetchBytes().orElse(MAX_MATCH_BYTES));
+    }
+
+    /** Whether the search serves as a filtered fetch, which must not skip deleted offsets. */
+    boolean isFetch() {
+        return request.fetchBytes().isPresent();
+    }
+
     /** Returns null if the record does not match. */
     Search.@Nullable Match apply(int partition, FetchedRecord record, Work work) {
         boolean mayBeSlow =
                 request.extended()
                         || (request.filter().decode() && DecodedRecord.mayHaveSchema(record));
         if (!mayBeSlow) {
-            return matcher.test(record) ? match(partition, record, DecodedRecord.NONE) : null;
+            return matcher.test(record) ? match(partition, record, DecodedRecord.NONE, work) : null;
         }
         long beganNanos = System.nanoTime();
         DecodedRecord decoded = request.filter().decoded(record, decoding);
         boolean plain = decoded.equals(DecodedRecord.NONE);
         Search.Match match =
                 matcher.test(plain ? record : request.filter().compared(record, decoded))
-                        ? match(partition, record, decoded)
+                        ? match(partition, record, decoded, work)
                         : null;
         work.spentNanos += System.nanoTime() - beganNanos;
         if (!plain) {
@@ -92,7 +104,12 @@ final class RecordTest {
     }
 
     /** A copy, which does not keep the bytes of its batch alive. */
-    private Search.Match match(int partition, FetchedRecord record, DecodedRecord decoded) {
+    private Search.Match match(
+            int partition, FetchedRecord record, DecodedRecord decoded, Work work) {
+        if (isFetch()) {
+            // The batches of a fetch may decompress to much more than those of other searches.
+            work.batchMemory.take(FetchedRecords.sizeBytes(record));
+        }
         List<RecordHeader> headers =
                 request.cutBytes().isPresent()
                         ? List.of()

@@ -1,5 +1,7 @@
 package io.mlog.inspection;
 
+import io.mlog.model.TopicPartition;
+import io.mlog.services.runtime.Turns;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -46,13 +48,17 @@ final class SearchStep {
             MemoryBudget memory) {
         this.decoding = decoding;
         this.logs = logs;
-        this.reader = logs.reader(memory);
+        this.reader =
+                request.fetchBytes().isPresent() ? logs.fetchReader(memory) : logs.reader(memory);
         this.request = request;
     }
 
     Search.Response run() {
-        begin();
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_MS);
+        TopicImage topic = logs.topic(request.topic());
+        RecordTest test = new RecordTest(request, decoding);
+        begin(topic, test);
+        long stepMs = test.isFetch() ? Turns.TURN_MS : STEP_MS;
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stepMs);
         // Of two at one time that with a match goes first: the other's search could make it forget.
         Comparator<Scan> order =
                 request.oldestFirst()
@@ -67,7 +73,7 @@ final class SearchStep {
         long bytes = 0;
         while (!pending.isEmpty()
                 && matches.size() < request.maxCount()
-                && bytes < RecordTest.MAX_MATCH_BYTES) {
+                && bytes < test.maxBytes()) {
             Scan scan = pending.remove();
             if (!scan.state().matches.isEmpty()) {
                 matches.add(scan.take());
@@ -81,16 +87,21 @@ final class SearchStep {
                 pending.add(scan);
             }
         }
+        if (test.isFetch()) {
+            matches.forEach(match ->
+                    logs.countSent(
+                            new TopicPartition(topic.name(), match.partition()),
+                            FetchedRecords.sizeBytes(match.record())));
+        }
         return new Search.Response(
                 matches,
                 scans.stream().map(scan -> scan.state().rest()).toList(),
                 request.oldestFirst(),
-                request.extended());
+                request.extended(),
+                test.isFetch() ? Optional.of(topic.id()) : Optional.empty());
     }
 
-    private void begin() {
-        TopicImage topic = logs.topic(request.topic());
-        RecordTest test = new RecordTest(request, decoding);
+    private void begin(TopicImage topic, RecordTest test) {
         List<Search.Span> spans =
                 request.spans().isEmpty()
                         ? topic.partitions().stream()

@@ -95,7 +95,7 @@ final class MemoryLog {
     }
 
     private static RecordBatchBuilder builder(Codec codec) {
-        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 8 << 20);
+        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 32 << 20);
         batch.reset(codec);
         return batch;
     }

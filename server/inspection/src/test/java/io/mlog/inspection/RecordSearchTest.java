@@ -1,5 +1,6 @@
 package io.mlog.inspection;
 
+import io.mlog.services.memory.MemoryKind;
 import static io.mlog.inspection.InspectedBroker.ALL;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -176,6 +177,69 @@ final class RecordSearchTest {
 
         broker.disk.complete(null);
         assertThat(pending).isNotEmpty().allMatch(each -> each.join().matches().size() == 1);
+    }
+
+    @Test
+    void aFilteredFetchReportsDeletedOffsetsAndTheTopicId() {
+        log.append(10, "deleted");
+        log.append(20, "kept");
+        log.startOffset = 1;
+
+        Search.Response response = fetch(1000).join();
+
+        assertThat(response.matches()).isEmpty();
+        assertThat(errors(List.of(response))).containsExactly(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(response.topicId()).contains(broker.topics.byName.get("orders").id());
+    }
+
+    @Test
+    void aFilteredFetchEndsWithTheMatchThatReachesItsSize() {
+        String value = "x".repeat(1000);
+        log.append(10, value, value, value, value);
+
+        Search.Response response = fetch(1500).join();
+
+        assertThat(response.matches()).hasSize(2);
+        assertThat(response.rest().getFirst().from()).isEqualTo(2);
+    }
+
+    @Test
+    void aFilteredFetchOpensABatchThatIsTooLargeForASearch() {
+        log.append(Codec.GZIP, 10, "small", "x".repeat(17 << 20));
+
+        assertThat(errors(search(RecordFilter.ALL, true)))
+                .containsExactly(ErrorCode.MESSAGE_TOO_LARGE);
+        assertThat(fetch(1 << 20).join().matches()).hasSize(2);
+    }
+
+    @Test
+    void filteredFetchesAreAdmittedWhileTheQueueOfSearchesIsFull() {
+        log.append(10, "a");
+        broker.disk = new CompletableFuture<>();
+        List<CompletableFuture<Search.Response>> pending = new ArrayList<>();
+        assertThatThrownBy(
+                        () -> IntStream.range(0, 100).forEach(_ -> pending.add(preview("orders"))))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.REQUEST_TIMED_OUT);
+
+        IntStream.range(0, 100).forEach(_ -> pending.add(fetch(1000)));
+
+        assertThat(broker.memory.usedBytes(MemoryKind.WAITING_REQUESTS)).isPositive();
+        broker.disk.complete(null);
+        assertThat(pending).allMatch(each -> each.join().matches().size() == 1);
+    }
+
+    private CompletableFuture<Search.Response> fetch(int bytes) {
+        return broker.inspections.search(
+                new Search.Request(
+                        "orders",
+                        RecordFilter.ALL,
+                        List.of(),
+                        7,
+                        OptionalInt.empty(),
+                        true,
+                        List.of(),
+                        OptionalInt.of(bytes)),
+                Caller.UNRESTRICTED);
     }
 
     private CompletableFuture<Search.Response> preview(String topic) {

@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import io.mlog.protocol.Search;
 import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /**
  * Reads a topic from a cursor, in steps. The cursor moves only past records that were added to the
@@ -37,7 +37,7 @@ final class TopicReader {
     private final RestMemory memory;
     private final Cursor cursor;
     private final RecordFilter filter;
-    private final Predicate<FetchedRecord> matcher;
+    private final boolean hasConditions;
 
     /** The cursor's indexes that may have unread records. */
     private final BitSet behind = new BitSet();
@@ -45,12 +45,25 @@ final class TopicReader {
     private final Map<Integer, CompletableFuture<OptionalLong>> pendingEnds = new HashMap<>();
     private TopicLayout topic;
 
+    /** One request to the leader of a partition, for up to {@code count} records. */
+    private record Turn(
+            int index,
+            long end,
+            long count,
+            RecordLines out,
+            MemoryQueue.Lease lease,
+            long deadlineNanos) {
+        int maxBytes() {
+            return Math.min(FETCH_BYTES, out.bytesLeft());
+        }
+    }
+
     TopicReader(RestMemory memory, TopicLayout topic, Cursor cursor, RecordFilter filter) {
         this.memory = memory;
         this.topic = topic;
         this.cursor = cursor;
         this.filter = filter;
-        this.matcher = filter.matcher();
+        this.hasConditions = !filter.decoding().equals(RecordFilter.ALL.decoding());
         behind.set(0, cursor.size());
     }
 
@@ -147,48 +160,65 @@ final class TopicReader {
             if (end == null) {
                 continue;
             }
-            long before = cursor.offset(index);
-            OptionalLong next =
-                    session.fetching(client -> {
-                        FetchBatch.Response fetched = fetch(client, index, out, ends.size());
-                        lease.grow(2L * out.sizeBytes() + 4 * sizeBytes(fetched));
-                        Decoding.Sink sink =
-                                (i, decoded) -> {
-                                    take(index, fetched.entries().get(i), decoded, out);
-                                    if (!filter.decode() && filter.where().isEmpty()) {
-                                        return !out.isFull();
-                                    }
-                                    lease.grow(2L * out.sizeBytes());
-                                    return !out.isFull() && System.nanoTime() - deadlineNanos < 0;
-                                };
-                        return new Decoding(session, topic.name(), fetched.entries(), sink)
-                                        .run(filter.decode())
-                                ? OptionalLong.of(fetched.nextOffset())
-                                : OptionalLong.empty();
-                    });
-            if (next.isPresent()) {
-                cursor.moveTo(index, next.getAsLong());
-                if (next.getAsLong() >= end || next.getAsLong() == before) {
-                    ends.remove(index);
-                    behind.clear(index);
-                }
+            long count =
+                    hasConditions
+                            ? out.recordsLeft()
+                            : Math.ceilDiv(out.recordsLeft(), ends.size());
+            Turn turn = new Turn(index, end, count, out, lease, deadlineNanos);
+            if (session.fetching(
+                    client -> hasConditions ? search(client, turn) : copy(session, client, turn))) {
+                ends.remove(index);
+                behind.clear(index);
             }
         }
     }
 
-    private FetchBatch.Response fetch(
-            AdminClient admin, int index, RecordLines out, int partitions) {
-        boolean scans = !filter.decoding().equals(RecordFilter.ALL.decoding());
-        long count = scans ? FETCH_RECORDS : Math.ceilDiv(out.recordsLeft(), partitions);
+    /** Adds the records of one fetch, and returns whether the partition's end is reached. */
+    private boolean copy(Clients.Session session, AdminClient client, Turn turn) {
+        long before = cursor.offset(turn.index);
         FetchBatch.Response fetched =
                 fetch(
-                        admin,
-                        partition(index),
-                        cursor.offset(index),
-                        Math.clamp(count, 1, FETCH_RECORDS),
-                        scans ? FETCH_BYTES : Math.min(FETCH_BYTES, out.bytesLeft()));
+                        client,
+                        partition(turn.index),
+                        before,
+                        Math.clamp(turn.count, 1, FETCH_RECORDS),
+                        turn.maxBytes());
         fetched.topicId().ifPresent(topic::checkId);
-        return fetched;
+        long recordBytes = sizeBytes(fetched);
+        turn.lease.grow(2L * turn.out.sizeBytes() + 4 * recordBytes);
+        turn.out.expect(fetched.entries().size(), recordBytes);
+        Decoding.Sink sink =
+                (i, decoded) -> {
+                    add(turn, fetched.entries().get(i), decoded);
+                    return !turn.out.isFull()
+                            && (!filter.decode() || System.nanoTime() - turn.deadlineNanos < 0);
+                };
+        if (!new Decoding(session, topic.name(), fetched.entries(), sink).run(filter.decode())) {
+            return false;
+        }
+        cursor.moveTo(turn.index, fetched.nextOffset());
+        return fetched.nextOffset() >= turn.end || fetched.nextOffset() == before;
+    }
+
+    /** Adds the matches that the leader finds in one step, and returns the same. */
+    private boolean search(AdminClient client, Turn turn) {
+        FilteredFetch.Found found =
+                new FilteredFetch(
+                                client,
+                                topic,
+                                cursor.partition(turn.index),
+                                cursor.offset(turn.index),
+                                turn.end)
+                        .run(filter, Math.clamp(turn.count, 1, Search.MAX_COUNT), turn.maxBytes());
+        turn.lease.grow(2L * turn.out.sizeBytes() + 4 * found.sizeBytes());
+        for (Search.Match match : found.matches()) {
+            if (turn.out.isFull()) {
+                return false;
+            }
+            add(turn, match.record(), match.decoded().orElse(DecodedRecord.NONE));
+        }
+        cursor.moveTo(turn.index, found.nextOffset());
+        return found.reachedEnd();
     }
 
     /** Fetches without waiting, and explains the errors that an HTTP client can act on. */
@@ -205,10 +235,11 @@ final class TopicReader {
         }
     }
 
-    private void take(int index, FetchedRecord record, DecodedRecord decoded, RecordLines out) {
-        cursor.moveTo(index, record.offset() + 1);
-        if (matcher.test(filter.compared(record, decoded))) {
-            out.add(cursor.partition(index), record, decoded, cursor);
+    private void add(Turn turn, FetchedRecord record, DecodedRecord decoded) {
+        cursor.moveTo(turn.index, record.offset() + 1);
+        turn.out.add(cursor.partition(turn.index), record, decoded, cursor);
+        if (filter.decode()) {
+            turn.lease.grow(2L * turn.out.sizeBytes());
         }
     }
 

@@ -1,5 +1,26 @@
 package io.mlog.systemtests.http;
 
+import io.mlog.services.security.Caller;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import io.mlog.protocol.Search;
+import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.fixtures.rpc.FakeLogs;
+import io.mlog.fixtures.rpc.FakeBroker;
+import io.mlog.services.http.RequestUri;
+import io.mlog.services.http.Http;
+import io.mlog.rest.RestApi;
+import io.mlog.admin.ClientPool;
+import io.mlog.services.http.HttpSender;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.Unused;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.http.Frontends;
+import io.mlog.services.http.Pages;
+import io.mlog.protocol.DeleteRecords;
 import static io.mlog.systemtests.http.Web.NDJSON;
 import static io.mlog.systemtests.http.Web.records;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -336,6 +357,129 @@ final class RecordRoutesTest {
         web.post(records("deleted", ""), "4\n5", NDJSON).expect(200);
         web.get(records("deleted", "from=" + cursor)).expect(410);
         web.post("/v1/groups/deleted/offsets", cursor).expect(410);
+    }
+
+    @Test
+    void aFilterReportsDeletedRecordsAndTopicsToo() throws Exception {
+        web.post(records("sieved", ""), "1\n2\n3", NDJSON).expect(200);
+        String cursor = web.get(records("sieved", "contains=1&limit=1")).header("Mlog-Next");
+        admin.caller().await(admin.caller().call(new DeleteRecords.Request("sieved", 0, 2)));
+
+        web.get(records("sieved", "contains=3&from=" + cursor)).expect(410);
+        web.get(records("sieved", "contains=3&from=4")).expect(410);
+        assertThat(web.get(records("sieved", "contains=3")).values()).containsExactly("3");
+        try (Web.Events events = web.follow(records("sieved", "contains=3&from=end"))) {
+            admin.deleteTopic("sieved");
+            assertThat(events.next().path("status").asInt()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void filteredPagesReturnEachMatchOnceWithItsHeaders() throws Exception {
+        admin.createTopic("matched", 3, 1, Map.of());
+        List<String> values = IntStream.range(0, 6000).mapToObj(i -> "{\"id\":" + i + "}").toList();
+        web.post(records("matched", "key-field=id&header=a=b"), String.join("\n", values), NDJSON)
+                .expect(200);
+
+        List<JsonNode> read = new ArrayList<>();
+        String from = "start";
+        for (boolean caughtUp = false; !caughtUp; ) {
+            Web.Reply page =
+                    web.get(records("matched", "where=id%3E=2000&header=a&limit=777&from=" + from));
+            assertThat(page.records()).hasSize(Math.min(777, 4000 - read.size()));
+            read.addAll(page.records());
+            from = page.header("Mlog-Next");
+            caughtUp = Boolean.parseBoolean(page.header("Mlog-Caught-Up"));
+        }
+
+        assertThat(read)
+                .allMatch(record -> record.at("/headers/0/value").asText().equals("b"))
+                .map(record -> record.path("value").asText())
+                .containsExactlyInAnyOrderElementsOf(values.subList(2000, 6000));
+    }
+
+    @Test
+    void onlyTheMatchesOfAFilterLeaveTheLeader() throws Exception {
+        web.post(records("sparse", "key=a&input=lines"), "other\n".repeat(3000)).expect(200);
+        web.post(records("sparse", "key=b"), "wanted").expect(200);
+
+        assertThat(recordsFromTheLeader(records("sparse", "key=c"))).isZero();
+        assertThat(recordsFromTheLeader(records("sparse", "key=b"))).isEqualTo(1);
+        assertThat(recordsFromTheLeader(records("sparse", "contains=wanted&decode"))).isEqualTo(1);
+        assertThat(recordsFromTheLeader(records("sparse", "limit=10000"))).isEqualTo(3001);
+    }
+
+    /** Serves a request in this JVM, and relays its requests to the broker. */
+    private static int recordsFromTheLeader(String uri) throws Exception {
+        AtomicInteger count = new AtomicInteger();
+        try (FakeBroker relay = new FakeBroker(new FakeLogs())) {
+            relay.script(request -> {
+                RpcResponse response = admin.caller().await(admin.caller().call(request));
+                count.addAndGet(
+                        switch (response) {
+                            case FetchBatch.Response fetched -> fetched.entries().size();
+                            case Search.Response found -> found.matches().size();
+                            default -> 0;
+                        });
+                return new FakeBroker.Verdict.Answer(response);
+            });
+            var network =
+                    new Pages.Network(
+                            relay.address(), _ -> relay.address(), Optional.empty(), List.of());
+            var context =
+                    new Frontends.Context(
+                            network,
+                            MemoryBudget.ofWholeHeap(),
+                            Unused.workers(),
+                            new ManualTimer());
+            var sender =
+                    new HttpSender(
+                            Caller.UNRESTRICTED,
+                            "127.0.0.1",
+                            false,
+                            true,
+                            false,
+                            new CompletableFuture<>(),
+                            () -> false,
+                            () -> true);
+            try (ClientPool pool = new ClientPool(context);
+                    RestApi api = new RestApi(pool, context.memory())) {
+                Http.Response response =
+                        api.call(
+                                        new Http.Request(
+                                                "GET",
+                                                new RequestUri(uri),
+                                                Map.of(),
+                                                ByteBuffer.allocate(0),
+                                                sender))
+                                .join();
+                assertThat(response.headers()).containsEntry("Mlog-Caught-Up", "true");
+            }
+        }
+        return count.get();
+    }
+
+    @Test
+    void manyFilteredStreamsEachGetTheirOwnRecord() throws Exception {
+        admin.createTopic("fanned");
+        List<Web.Events> streams = new ArrayList<>();
+        try {
+            for (int i = 0; i < 40; i++) {
+                streams.add(web.follow(records("fanned", "key=" + i)));
+            }
+            List<String> values =
+                    IntStream.range(0, 40).mapToObj(i -> "{\"id\":" + i + "}").toList();
+            web.post(records("fanned", "key-field=id"), String.join("\n", values), NDJSON)
+                    .expect(200);
+
+            for (int i = 0; i < 40; i++) {
+                assertThat(streams.get(i).nextValue()).isEqualTo(values.get(i));
+            }
+        } finally {
+            for (Web.Events stream : streams) {
+                stream.close();
+            }
+        }
     }
 
     @Test
