@@ -65,6 +65,7 @@ import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.SetOffsets;
 import io.mlog.protocol.StartBalance;
 import io.mlog.protocol.TransactionStatus;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Creates a client. It connects on the first request. */
     public static AdminClient connect(ConnectionConfig config) {
-        return connect(config, UnaryOperator.identity(), _ -> {});
+        return connect(config, UnaryOperator.identity(), Map.of(), _ -> {});
     }
 
     /**
@@ -118,13 +119,18 @@ public final class AdminClient implements AutoCloseable {
      *
      * @param routes maps an advertised address to the address to connect to; called on the client's
      *     I/O thread
+     * @param inProcess for each address to connect to that is in this process, its {@link
+     *     io.mlog.client.net.InProcessAddress}
      * @param beforeResponse gets the size of each response in bytes before the client allocates it;
      *     called on the client's I/O thread. If it throws {@link io.mlog.model.MlogException}, the
      *     requests in flight on that connection fail.
      * @hidden For mlog's own modules.
      */
     public static AdminClient connect(
-            ConnectionConfig config, UnaryOperator<HostPort> routes, IntConsumer beforeResponse) {
+            ConnectionConfig config,
+            UnaryOperator<HostPort> routes,
+            Map<HostPort, SocketAddress> inProcess,
+            IntConsumer beforeResponse) {
         return new AdminClient(
                 new ClusterCaller(
                         "mlog-admin",
@@ -132,6 +138,7 @@ public final class AdminClient implements AutoCloseable {
                         System::nanoTime,
                         RandomGenerator.getDefault(),
                         routes,
+                        inProcess,
                         beforeResponse));
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.client.net.Connector;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -12,7 +13,9 @@ import io.mlog.protocol.RpcResponse;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +71,7 @@ public final class ClusterCaller implements AutoCloseable {
             ConnectionConfig config,
             LongSupplier clock,
             RandomGenerator random) {
-        this(threadName, config, clock, random, UnaryOperator.identity(), bytes -> {});
+        this(threadName, config, clock, random, UnaryOperator.identity(), Map.of(), bytes -> {});
     }
 
     public ClusterCaller(
@@ -77,6 +80,7 @@ public final class ClusterCaller implements AutoCloseable {
             LongSupplier clock,
             RandomGenerator random,
             UnaryOperator<HostPort> routes,
+            Map<HostPort, SocketAddress> inProcess,
             IntConsumer beforeResponse) {
         this.routes = routes;
         ThreadFactory newThread = task -> thread(threadName, task);
@@ -84,7 +88,10 @@ public final class ClusterCaller implements AutoCloseable {
         this.loop = group.next();
         this.config = config;
         this.clock = clock;
-        this.pool = new ConnectionPool(loop, config, clock, beforeResponse);
+        int connectMs = Math.toIntExact(config.connectTimeout().toMillis());
+        Connector connector =
+                new Connector(loop, NioSocketChannel.class, connectMs, inProcess, System::nanoTime);
+        this.pool = new ConnectionPool(connector, config, clock, beforeResponse);
         this.nodes = new KnownNodes(config.addresses());
         this.backoff =
                 new Backoff(
@@ -227,14 +234,12 @@ public final class ClusterCaller implements AutoCloseable {
     /** One attempt at one node; on the event loop. */
     public CompletableFuture<RpcResponse> once(
             HostPort address, RpcRequest<?> request, long timeoutMs) {
-        return pool.connection(routes.apply(address))
-                .thenCompose(connection -> connection.call(request, timeoutMs));
+        return pool.with(routes.apply(address), connection -> connection.call(request, timeoutMs));
     }
 
     /** Sends a request without a reply to one node; on the event loop. */
     CompletableFuture<Boolean> tell(HostPort address, RpcRequest<?> request) {
-        return pool.connection(routes.apply(address))
-                .thenCompose(connection -> connection.tell(request));
+        return pool.with(routes.apply(address), connection -> connection.tell(request));
     }
 
     /**

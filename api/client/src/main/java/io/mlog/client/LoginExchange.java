@@ -8,7 +8,6 @@ import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.ForwardGroups;
 import io.mlog.protocol.RpcResponse;
-import io.mlog.protocol.ScramClient;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -59,22 +58,16 @@ final class LoginExchange {
                                     ? CompletableFuture.completedFuture(answer)
                                     : step(new byte[] {1}));
         }
-        return scram(((Login.Proof.Scram) proof).exchanges().get());
-    }
-
-    private CompletableFuture<Authenticate.Response> scram(ScramClient scram) {
-        return step(scram.first())
-                .thenCompose(challenge -> step(scram.proof(challenge.token().toByteArray())))
-                .thenApply(last -> {
-                    scram.verify(last.token().toByteArray());
-                    return last;
-                });
+        return ((Login.Proof.Scram) proof)
+                .exchanges()
+                .get()
+                .run(this::step, step -> step.token().toByteArray());
     }
 
     private CompletableFuture<Authenticate.Response> step(byte[] token) {
         lastStepNanos = clock.getAsLong();
         return connection
-                .call(login.request(token), stepTimeout.toMillis())
+                .callFirst(login.request(token), stepTimeout.toMillis())
                 .thenApply(LoginExchange::accepted);
     }
 
@@ -98,7 +91,7 @@ final class LoginExchange {
             return CompletableFuture.completedFuture(last);
         }
         return connection
-                .call(new ForwardGroups.Request(login.groups()), stepTimeout.toMillis())
+                .callFirst(new ForwardGroups.Request(login.groups()), stepTimeout.toMillis())
                 .thenApply(reply -> {
                     if (!(reply instanceof ErrorResponse error)) {
                         return last;

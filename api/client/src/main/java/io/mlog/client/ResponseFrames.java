@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class ResponseFrames extends SimpleChannelInboundHandler<ByteBuf> {
     private final int maxFrameBytes;
     private final IntConsumer beforeResponse;
+    private final Consumer<byte[]> receiver;
     private byte @Nullable [] payload;
     private long length;
 
     /** The received bytes of the length field, and then of the payload. */
     private int filledBytes;
 
-    ResponseFrames(int maxFrameBytes, IntConsumer beforeResponse) {
+    ResponseFrames(int maxFrameBytes, IntConsumer beforeResponse, Consumer<byte[]> receiver) {
         super(ByteBuf.class);
         this.maxFrameBytes = maxFrameBytes;
         this.beforeResponse = beforeResponse;
+        this.receiver = receiver;
     }
 
     @Override
@@ -43,7 +46,7 @@ final class ResponseFrames extends SimpleChannelInboundHandler<ByteBuf> {
                     payload = null;
                     length = 0;
                     filledBytes = 0;
-                    context.fireChannelRead(frame);
+                    receiver.accept(frame);
                 }
             }
         }

@@ -477,6 +477,7 @@ class ClusterCallerTest {
                         System::nanoTime,
                         new Random(1),
                         UnaryOperator.identity(),
+                        Map.of(),
                         smallHeap)) {
             assertThatThrownBy(() ->
                             caller.await(caller.leader(partition, fetch, caller.requestDeadline())))

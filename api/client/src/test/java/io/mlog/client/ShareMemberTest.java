@@ -17,6 +17,7 @@ import io.mlog.protocol.ShareGroupHeartbeat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -176,7 +177,7 @@ class ShareMemberTest {
                     }
                 };
         var config = ConnectionConfig.builder().addresses(List.of(first.address())).build();
-        try (AdminClient small = AdminClient.connect(config, same -> same, smallHeap)) {
+        try (AdminClient small = AdminClient.connect(config, same -> same, Map.of(), smallHeap)) {
             assertThat(
                             member.acquire(small, "holder", 3, OptionalInt.empty(), Duration.ZERO)
                                     .partitions())

@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.ScramMechanism;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +53,22 @@ public final class ScramClient {
         this.passwordBySalt = passwordBySalt;
         this.nonce = nonce;
         this.opening = "n=" + user.replace("=", "=3D").replace(",", "=2C") + ",r=" + nonce;
+    }
+
+    /**
+     * Runs the whole exchange, and returns the broker's last response.
+     *
+     * @param send sends a token to the broker
+     * @param tokenOf extracts the broker's token from its response
+     */
+    public <R> CompletableFuture<R> run(
+            Function<byte[], CompletableFuture<R>> send, Function<R, byte[]> tokenOf) {
+        return send.apply(first())
+                .thenCompose(challenge -> send.apply(proof(tokenOf.apply(challenge))))
+                .thenApply(last -> {
+                    verify(tokenOf.apply(last));
+                    return last;
+                });
     }
 
     /** The first token. */

@@ -361,7 +361,7 @@ public final class BrokerServer implements AutoCloseable {
 
     private Frontends.Context frontendContext() {
         return new Frontends.Context(
-                ClusterRoutes.network(clientAddress(), siteServices(), peers),
+                ClusterRoutes.network(clientAddress(), listener.inProcess(), siteServices(), peers),
                 memory,
                 workers,
                 Objects.requireNonNull(running.get()).timer(),

@@ -7,15 +7,22 @@ import io.mlog.model.HostPort;
 import io.mlog.services.cluster.AdvertisedAddresses;
 import io.mlog.services.http.Pages;
 import java.net.InetAddress;
+import java.net.SocketAddress;
+import java.util.Map;
 
 /**
  * How the console and the record routes reach the brokers. They use the addresses that brokers use,
- * because those advertised to clients may be unreachable from here, as in a container.
+ * because those advertised to clients may be unreachable from here, as in a container. They reach
+ * this broker without a socket.
  */
 final class ClusterRoutes {
     private ClusterRoutes() {}
 
-    static Pages.Network network(HostPort bound, HttpSite.Services services, PeerSecurity peers) {
+    static Pages.Network network(
+            HostPort bound,
+            SocketAddress inProcess,
+            HttpSite.Services services,
+            PeerSecurity peers) {
         HostPort self =
                 HostPort.isEveryAddress(bound.host())
                         ? new HostPort(
@@ -27,6 +34,7 @@ final class ClusterRoutes {
         return new Pages.Network(
                 first,
                 told -> route(told, self, services),
+                Map.of(self, inProcess),
                 peers.certificates().map(tls -> tls::jdkClientOfSelfToo),
                 peers.clusterKeys());
     }

@@ -270,7 +270,8 @@ public final class ClientPool implements AutoCloseable {
         if (!network.clusterKeys().isEmpty()) {
             config.login(identity.apply(Login.node(network.clusterKeys())));
         }
-        return AdminClient.connect(config.build(), network.routes(), beforeResponse);
+        return AdminClient.connect(
+                config.build(), network.routes(), network.inProcess(), beforeResponse);
     }
 
     @Override

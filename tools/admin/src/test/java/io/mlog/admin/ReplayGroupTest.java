@@ -15,6 +15,7 @@ import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -36,6 +37,7 @@ class ReplayGroupTest {
                     nanos::get,
                     new Random(1),
                     address -> address,
+                    Map.of(),
                     bytes -> {});
     private final ReplayGroup group = new ReplayGroup(caller, "workers");
 

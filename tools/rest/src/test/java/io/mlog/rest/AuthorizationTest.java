@@ -37,6 +37,7 @@ class AuthorizationTest {
                     new Pages.Network(
                             new HostPort("127.0.0.1", 1),
                             UnaryOperator.identity(),
+                            Map.of(),
                             Optional.empty(),
                             List.of()),
                     MemoryBudget.ofWholeHeap(),

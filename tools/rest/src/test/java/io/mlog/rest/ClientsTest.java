@@ -21,6 +21,7 @@ import io.mlog.services.http.Pages;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ class ClientsTest {
                             new Pages.Network(
                                     new HostPort("127.0.0.1", 1),
                                     UnaryOperator.identity(),
+                                    Map.of(),
                                     Optional.empty(),
                                     List.of("a-key-of-22-characters-or-more")),
                             budget,

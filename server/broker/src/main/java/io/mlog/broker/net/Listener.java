@@ -3,6 +3,7 @@ package io.mlog.broker.net;
 import io.mlog.broker.net.sockets.AcceptFailures;
 import io.mlog.broker.net.sockets.Sockets;
 import io.mlog.broker.net.sockets.Transport;
+import io.mlog.client.net.InProcessAddress;
 import io.mlog.services.cluster.AdvertisedAddresses;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -10,7 +11,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +131,24 @@ public final class Listener implements AutoCloseable {
         return new GossipDetector.Target(port, loop, acceptLimit);
     }
 
+    /** The client port, for clients in this process. Their connections count like all others. */
+    public SocketAddress inProcess() {
+        Channel port = Objects.requireNonNull(ports.get(AdvertisedAddresses.CLIENT_PORT));
+        InetAddress bound = ((InetSocketAddress) port.localAddress()).getAddress();
+        InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
+        return new InProcessAddress(
+                new InetSocketAddress(host, port()),
+                accepted -> {
+                    if (!port.isOpen()) {
+                        return false;
+                    }
+                    accepted.pipeline()
+                            .addLast(new ConnectionInitializer(context, Optional.empty()));
+                    transport.loops().register(accepted);
+                    return true;
+                });
+    }
+
     /** The client port that was bound. */
     public int port() {
         return port(AdvertisedAddresses.CLIENT_PORT);
@@ -178,6 +199,8 @@ public final class Listener implements AutoCloseable {
     public void close() {
         retire();
         awaitAnswers();
+        // The end of an event loop closes only its sockets.
+        context.connections().forEach(open -> open.channel().close());
         gossipLoop.ifPresent(loop ->
                 loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly());
         transport.loops().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly();

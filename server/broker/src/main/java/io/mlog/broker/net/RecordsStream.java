@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.client.net.InProcessChannel;
 import io.mlog.records.RecordsSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -10,11 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * Sends a slice that cannot go by sendfile, for TLS or for want of a file: it is read piece by
- * piece as the socket takes it, so that no more than {@value #PIECE_BYTES} bytes of it are in
- * memory.
+ * Sends a slice that cannot go by sendfile, for TLS or for want of a file or a socket: it is read
+ * piece by piece as the socket takes it, so that no more than {@value #PIECE_BYTES} bytes of it are
+ * in memory.
  */
-final class RecordsStream extends AbstractReferenceCounted implements FileRegion {
+final class RecordsStream extends AbstractReferenceCounted implements InProcessChannel.Pieces {
     static final int PIECE_BYTES = 64 * 1024;
 
     private final RecordsSlice slice;
@@ -37,8 +38,8 @@ final class RecordsStream extends AbstractReferenceCounted implements FileRegion
         return written;
     }
 
-    /** Reads the next piece, which counts as transferred; the caller owns it. */
-    ByteBuf nextPiece(ByteBufAllocator allocator) throws IOException {
+    @Override
+    public ByteBuf nextPiece(ByteBufAllocator allocator) throws IOException {
         int size = (int) Math.min(PIECE_BYTES, count() - transferred);
         ByteBuf piece = allocator.directBuffer(size);
         try {

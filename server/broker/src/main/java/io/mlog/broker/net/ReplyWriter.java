@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.client.net.InProcessChannel;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
@@ -36,7 +37,7 @@ final class ReplyWriter {
     private final Channel channel;
     private final ChannelPromise voidPromise;
     private final LongAdder bytesOut;
-    private final boolean encrypted;
+    private final boolean sendsFiles;
     private final long maxUnflushedBytes;
     private final MemoryBudget memory;
     private final Runnable whenDrained;
@@ -59,7 +60,9 @@ final class ReplyWriter {
         this.channel = channel;
         this.voidPromise = channel.voidPromise();
         this.bytesOut = bytesOut;
-        this.encrypted = channel.pipeline().get(TlsStream.ENGINE) != null;
+        this.sendsFiles =
+                channel.pipeline().get(TlsStream.ENGINE) == null
+                        && !(channel instanceof InProcessChannel);
     }
 
     /** Whether unread responses use so much memory that no large response should be added. */
@@ -125,7 +128,7 @@ final class ReplyWriter {
             copy(slice);
         } else {
             writeSharedBuffer();
-            FileChannel file = encrypted ? null : slice.fileChannel();
+            FileChannel file = sendsFiles ? slice.fileChannel() : null;
             write(file == null ? new RecordsStream(slice) : new RecordsRegion(slice, file));
         }
     }

@@ -2,6 +2,7 @@ package io.mlog.broker.replica;
 
 import io.mlog.broker.net.peer.NetworkBrokerClient;
 import io.mlog.broker.net.peer.PeerPipeline;
+import io.mlog.client.net.Failure;
 import io.mlog.features.client.Lane;
 import io.mlog.kafka.records.ReplicaFetchCodec;
 import io.mlog.kafka.records.ReplicaFetchCodec.MalformedAnswerException;
@@ -56,10 +57,10 @@ record KafkaReplicaLink(PeerPipeline pipeline, long graceMs) implements ReplicaL
         }
 
         @Override
-        public void failed(PeerPipeline.Failure failure, String reason) {
+        public void failed(Failure.Kind kind, String reason) {
             FetchOutcome.Cause cause =
-                    switch (failure) {
-                        case BROKEN -> FetchOutcome.Cause.UNREACHABLE;
+                    switch (kind) {
+                        case UNREACHABLE, TLS, REJECTED, CLOSED -> FetchOutcome.Cause.UNREACHABLE;
                         case SILENT -> FetchOutcome.Cause.SILENT;
                         case MALFORMED -> FetchOutcome.Cause.MALFORMED;
                     };

@@ -11,6 +11,7 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.SwitchLink;
 import io.mlog.services.memory.WorkMemory;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -34,7 +35,7 @@ final class MlogClient implements AutoCloseable {
 
     MlogClient(Source source) {
         memory = new WorkMemory(source.memory(), MEMORY_WAIT_MS);
-        admin = AdminClient.connect(config(source), UnaryOperator.identity(), this::hold);
+        admin = AdminClient.connect(config(source), UnaryOperator.identity(), Map.of(), this::hold);
     }
 
     /** Blocks. An error names the source, so that it is not taken for an error of this cluster. */

@@ -1,6 +1,7 @@
 package io.mlog.services.http;
 
 import io.mlog.model.HostPort;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,12 +18,14 @@ public interface Pages extends HttpRoutes.Handler {
      *
      * @param self this broker, as clients are told
      * @param routes the address to connect to for one that clients are told
+     * @param inProcess the address among these that needs no socket, with its replacement
      * @param tls empty for plain connections
      * @param clusterKeys for a login on behalf of a visitor; empty when there are no logins
      */
     record Network(
             HostPort self,
             UnaryOperator<HostPort> routes,
+            Map<HostPort, SocketAddress> inProcess,
             Optional<Supplier<SSLContext>> tls,
             List<String> clusterKeys) {
         @Override

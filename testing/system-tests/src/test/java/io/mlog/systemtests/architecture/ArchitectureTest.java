@@ -192,6 +192,7 @@ final class ArchitectureTest {
                                     "core",
                                     "services",
                                     "protocol",
+                                    "client",
                                     "groups",
                                     "kafka",
                                     "cluster",

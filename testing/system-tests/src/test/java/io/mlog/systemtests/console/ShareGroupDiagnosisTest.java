@@ -120,6 +120,7 @@ class ShareGroupDiagnosisTest {
                 new Pages.Network(
                         HostPort.parse(broker.address()),
                         same -> same,
+                        Map.of(),
                         Optional.empty(),
                         List.of());
         var context =

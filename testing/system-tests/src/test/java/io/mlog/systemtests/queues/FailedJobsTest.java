@@ -486,6 +486,7 @@ final class FailedJobsTest {
                 new Pages.Network(
                         HostPort.parse(broker.address()),
                         same -> same,
+                        Map.of(),
                         Optional.empty(),
                         List.of());
         var context =

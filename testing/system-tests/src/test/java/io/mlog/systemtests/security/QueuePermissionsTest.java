@@ -121,6 +121,7 @@ final class QueuePermissionsTest {
                 new Pages.Network(
                         HostPort.parse(broker.address()),
                         address -> address,
+                        Map.of(),
                         Optional.of(client::sslContext),
                         List.of(files.clusterKey()));
         var context =

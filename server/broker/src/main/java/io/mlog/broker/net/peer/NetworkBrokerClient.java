@@ -90,7 +90,7 @@ public final class NetworkBrokerClient implements BrokerClient, MetricSource, Au
 
     @Override
     public synchronized void execute(Lane lane, Runnable task) {
-        connectionsOf(lane).execute(task);
+        connectionsOf(lane).connector().execute(task);
     }
 
     @Override

@@ -13,81 +13,63 @@ import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.ScramClient;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/** The SCRAM authentication of one connection to another broker. Owner: its event loop. */
-final class PeerLogin {
-    private enum Awaited {
-        /** Only the Kafka protocol has this step. */
-        MECHANISMS,
-        CHALLENGE,
-        SIGNATURE
+/**
+ * The SCRAM authentication of one connection to another broker. Owner: its event loop.
+ *
+ * @param exchange sends a frame and returns the response, which is valid only in its callbacks
+ */
+record PeerLogin(
+        PeerSecurity security,
+        Lane.Protocol protocol,
+        Function<ByteBuffer, CompletableFuture<ByteBuffer>> exchange) {
+    private static final String MECHANISM = NodeLogin.MECHANISM.saslName();
+
+    /** Completes when requests may be sent. */
+    CompletableFuture<Boolean> run() {
+        return security.login()
+                .map(scram -> protocol == Lane.Protocol.JSON ? json(scram) : kafka(scram))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
-    private final PeerSecurity security;
-    private final ScramClient scram;
-    private final boolean json;
-    private Awaited awaited = Awaited.MECHANISMS;
-
-    PeerLogin(PeerSecurity security, ScramClient scram, Lane.Protocol protocol) {
-        this.security = security;
-        this.scram = scram;
-        this.json = protocol == Lane.Protocol.JSON;
+    private CompletableFuture<Boolean> kafka(ScramClient scram) {
+        return exchange.apply(PeerLoginCodec.handshake(MECHANISM))
+                .thenCompose(mechanisms ->
+                        PeerLoginCodec.hasLogins(mechanisms)
+                                ? scram.run(
+                                                token ->
+                                                        exchange.apply(
+                                                                PeerLoginCodec.authenticate(token)),
+                                                PeerLoginCodec::token)
+                                        .thenApply(_ -> true)
+                                : skip());
     }
 
-    ByteBuffer first() {
-        return json
-                ? step(scram.first(), Awaited.CHALLENGE)
-                : PeerLoginCodec.handshake(NodeLogin.MECHANISM.saslName());
-    }
-
-    /**
-     * The frame to send after that response; empty when requests may be sent. Any unchecked
-     * exception means that authentication has failed.
-     */
-    Optional<ByteBuffer> next(ByteBuffer response) {
-        return switch (awaited) {
-            case MECHANISMS ->
-                    PeerLoginCodec.hasLogins(response)
-                            ? Optional.of(step(scram.first(), Awaited.CHALLENGE))
-                            : skip();
-            case CHALLENGE -> prove(response);
-            case SIGNATURE -> {
-                scram.verify(tokenOf(response));
-                yield Optional.empty();
-            }
-        };
-    }
-
-    private Optional<ByteBuffer> prove(ByteBuffer challenge) {
-        try {
-            return Optional.of(step(scram.proof(tokenOf(challenge)), Awaited.SIGNATURE));
-        } catch (MlogException e) {
-            if (json && e.code() == ErrorCode.ILLEGAL_SASL_STATE) {
-                return skip();
-            }
-            throw e;
-        }
+    private CompletableFuture<Boolean> json(ScramClient scram) {
+        return scram.run(this::jsonStep, PeerLogin::jsonToken)
+                .thenApply(_ -> true)
+                .exceptionallyCompose(failure ->
+                        MlogException.causeOf(failure) instanceof MlogException error
+                                        && error.code() == ErrorCode.ILLEGAL_SASL_STATE
+                                ? skip()
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /** The other broker has authentication turned off. */
-    private Optional<ByteBuffer> skip() {
+    private CompletableFuture<Boolean> skip() {
         security.doWithoutLogin();
-        return Optional.empty();
+        return CompletableFuture.completedFuture(false);
     }
 
-    private ByteBuffer step(byte[] token, Awaited then) {
-        awaited = then;
-        return json
-                ? PeerJson.encode(
-                        new Authenticate.Request(
-                                NodeLogin.MECHANISM.saslName(), Bytes.of(token), Optional.empty()))
-                : PeerLoginCodec.authenticate(token);
+    private CompletableFuture<ByteBuffer> jsonStep(byte[] token) {
+        return exchange.apply(
+                PeerJson.encode(
+                        new Authenticate.Request(MECHANISM, Bytes.of(token), Optional.empty())));
     }
 
-    private byte[] tokenOf(ByteBuffer response) {
-        if (!json) {
-            return PeerLoginCodec.token(response);
-        }
+    private static byte[] jsonToken(ByteBuffer response) {
         byte[] payload = new byte[response.remaining()];
         response.get(payload);
         RpcResponse decoded = ResponseCodec.decode(payload).response();

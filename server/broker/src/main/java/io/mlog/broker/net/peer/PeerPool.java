@@ -1,5 +1,6 @@
 package io.mlog.broker.net.peer;
 
+import io.mlog.client.net.Failure;
 import io.mlog.features.client.Lane;
 import io.mlog.features.client.PeerRequest;
 import io.mlog.model.HostPort;
@@ -82,11 +83,13 @@ final class PeerPool {
                     idle.remove(unused);
                     ordered.values().remove(unused);
                     // The failed requests of the connection end first, and may be sent again.
-                    connections.execute(() -> {
-                        if (pending.isEmpty() && idle.isEmpty() && ordered.isEmpty()) {
-                            connections.remove(address, this);
-                        }
-                    });
+                    connections
+                            .connector()
+                            .execute(() -> {
+                                if (pending.isEmpty() && idle.isEmpty() && ordered.isEmpty()) {
+                                    connections.remove(address, this);
+                                }
+                            });
                 });
     }
 
@@ -136,12 +139,12 @@ final class PeerPool {
         }
 
         @Override
-        public void failed(PeerPipeline.Failure failure, String reason) {
+        public void failed(Failure.Kind kind, String reason) {
             end();
             // After a power cut or a network partition, the idle connections are dead too.
             closeIdle();
             if (reused
-                    && failure == PeerPipeline.Failure.BROKEN
+                    && kind == Failure.Kind.CLOSED
                     && connections.lane().idempotent()
                     && !connections.isClosed()) {
                 send(request, response);

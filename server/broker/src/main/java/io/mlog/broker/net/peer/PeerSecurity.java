@@ -107,7 +107,7 @@ public final class PeerSecurity {
     }
 
     /** Tells the operator, and returns the line. */
-    public String loginFailed(HostPort peer, RuntimeException why) {
+    public String loginFailed(HostPort peer, Throwable why) {
         String line =
                 "authentication to the broker at %s failed: %s; that broker must have login enabled, and its first cluster-key must be one of this broker's keys"
                         .formatted(peer, why.getMessage());
