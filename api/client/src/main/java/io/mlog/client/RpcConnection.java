@@ -6,9 +6,9 @@ import io.mlog.client.net.Failure;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.ClientCodec;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Frame;
-import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
@@ -49,6 +49,7 @@ final class RpcConnection implements BrokerConnection.Protocol<RpcResponse> {
             "send less, or raise the quota (see mlog quota list)";
 
     private final BrokerConnection<RpcResponse> connection;
+    private final ClientCodec codec = new ClientCodec();
     private final EventLoop loop;
     private final HostPort address;
     private final ConnectionConfig config;
@@ -187,7 +188,7 @@ final class RpcConnection implements BrokerConnection.Protocol<RpcResponse> {
 
     private void received(byte[] payload) {
         answered = true;
-        ResponseCodec.Decoded decoded = ResponseCodec.decode(payload);
+        ResponseCodec.Decoded decoded = codec.decode(payload);
         if (decoded.id().isEmpty()) {
             close(address + " could not parse a request: " + decoded.response());
             return;
@@ -302,7 +303,7 @@ final class RpcConnection implements BrokerConnection.Protocol<RpcResponse> {
             ByteBuf frame = allocator.buffer();
             try (ByteBufOutputStream out = new ByteBufOutputStream(frame)) {
                 frame.writeZero(Frame.LENGTH_BYTES);
-                RequestCodec.encode(id, request, out);
+                codec.encode(id, request, out);
             } catch (IOException e) {
                 frame.release();
                 throw new IllegalStateException("writing to memory cannot fail", e);

@@ -4,6 +4,7 @@ import io.mlog.services.security.Caller;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.CompletableFuture;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.FetchBatch;
@@ -425,7 +426,11 @@ final class RecordRoutesTest {
             });
             var network =
                     new Pages.Network(
-                            relay.address(), _ -> relay.address(), Optional.empty(), List.of());
+                            relay.address(),
+                            _ -> relay.address(),
+                            Map.of(),
+                            Optional.empty(),
+                            List.of());
             var context =
                     new Frontends.Context(
                             network,
