@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.benchmarks.brokers.Candidate;
 import io.mlog.benchmarks.brokers.Cluster;
+import io.mlog.benchmarks.brokers.Http;
 import io.mlog.benchmarks.brokers.WorkFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -30,18 +30,17 @@ public final class ConsoleCost {
     private static final int SENDS = 4000;
     private static final long SEND_PAUSE_NANOS = 1_000_000;
 
-    private static final Pattern CURSOR = Pattern.compile("\"cursor\":\"([^\"]*)\"");
     private static final String ALONE = "mlog";
 
     private final Cluster broker;
     private final KafkaProducer<byte[], byte[]> producer;
-    private final ConsoleApi api;
+    private final Http api;
     private final Table table = new Table(ALONE);
 
     private ConsoleCost(Cluster broker, KafkaProducer<byte[], byte[]> producer) {
         this.broker = broker;
         this.producer = producer;
-        this.api = new ConsoleApi(broker);
+        this.api = new Http(broker);
     }
 
     /** Measures and prints the table. */
@@ -86,7 +85,7 @@ public final class ConsoleCost {
             for (String condition : List.of("key", "text", "field")) {
                 double before = broker.cpuSeconds();
                 long began = System.nanoTime();
-                search(condition, new AtomicBoolean());
+                search(condition);
                 table.add(
                         "a million records by " + condition + ", s",
                         ALONE,
@@ -109,7 +108,7 @@ public final class ConsoleCost {
         FutureTask<Boolean> searching =
                 new FutureTask<>(() -> {
                     while (!stop.get()) {
-                        search("text", stop);
+                        search("text");
                     }
                     return true;
                 });
@@ -145,16 +144,8 @@ public final class ConsoleCost {
                 broker.cpuSeconds() - before, Double.NaN, ms[SENDS / 2], ms[SENDS * 99 / 100]);
     }
 
-    private void search(String condition, AtomicBoolean stop) throws Exception {
-        String cursor = "";
-        while (!cursor.equals(";") && !stop.get()) {
-            cursor =
-                    CURSOR.matcher(api.ask("search?topic=orders&" + condition + "=absent", cursor))
-                            .results()
-                            .findFirst()
-                            .orElseThrow()
-                            .group(1);
-        }
+    private void search(String condition) throws Exception {
+        api.search("topic=orders&" + condition + "=absent");
     }
 
     private static byte[] order(int number) {

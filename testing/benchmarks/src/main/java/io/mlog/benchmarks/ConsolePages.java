@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.benchmarks.brokers.Candidate;
 import io.mlog.benchmarks.brokers.Cluster;
+import io.mlog.benchmarks.brokers.Http;
 import io.mlog.benchmarks.brokers.WorkFolder;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,7 +116,7 @@ final class ConsolePages {
     }
 
     private static void pages(int rounds, Cluster broker) throws Exception {
-        ConsoleApi api = new ConsoleApi(broker);
+        Http api = new Http(broker);
         for (int i = 0; i < WARMING_LOADS; i++) {
             for (Page page : PAGES) {
                 load(api, page);
@@ -141,11 +142,11 @@ final class ConsolePages {
     }
 
     /** After a command, even an empty one, the console discards its survey of the cluster. */
-    private static int load(ConsoleApi api, Page page) throws Exception {
-        api.ask("set-offsets?group=none", "");
-        int bytes = api.ask("visitor", "").length();
+    private static int load(Http api, Page page) throws Exception {
+        api.console("set-offsets?group=none", "");
+        int bytes = api.console("visitor", "").length();
         for (String request : page.requests) {
-            bytes += api.ask(request, "").getBytes(UTF_8).length;
+            bytes += api.console(request, "").getBytes(UTF_8).length;
         }
         return bytes;
     }

@@ -1,6 +1,11 @@
 package io.mlog.benchmarks;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -24,6 +29,25 @@ public final class Events {
     /** The caller must not change the array. */
     public byte[] get(long index) {
         return events.get((int) (index % DISTINCT));
+    }
+
+    /** The events from {@code first} to before {@code end}, one on each line. */
+    public byte[] lines(int first, int end) {
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        for (int index = first; index < end; index++) {
+            lines.writeBytes(get(index));
+            lines.write('\n');
+        }
+        return lines.toByteArray();
+    }
+
+    /** Writes {@code count} events to the file, one on each line. */
+    public void write(Path file, int count) throws IOException {
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (int first = 0; first < count; first += DISTINCT) {
+                out.write(lines(first, Math.min(count, first + DISTINCT)));
+            }
+        }
     }
 
     private static byte[] event(int id, int bytes, SplittableRandom random) {

@@ -18,6 +18,13 @@ public enum Figure {
     P99("p99 latency, ms"),
     P999("p99.9 latency, ms"),
     LONGEST_WAIT("Longest wait, ms"),
+    PROBE_P50("Disk probe: median, ms"),
+    PROBE_P99("Disk probe: p99, ms"),
+    PROBE_P999("Disk probe: p99.9, ms"),
+    COMMAND_CPU("CPU time of the command, s"),
+    BROKER_CPU("CPU time of the broker, s"),
+    PEER_CPU("CPU time with the peer, s"),
+    PEER_RATIO("CPU time ÷ that with the peer"),
     FAILOVER("Time to the next acknowledgement, s"),
     CONTROLLER_FAILOVER("The same if it was the controller, s"),
     ELECTION("Time until a new leader is elected, s"),
@@ -44,9 +51,14 @@ public enum Figure {
         return title;
     }
 
+    /** Whether it measures the disk or a peer, so that it does not rate the broker. */
+    public boolean isContext() {
+        return this == PROBE_P50 || this == PROBE_P99 || this == PROBE_P999 || this == PEER_CPU;
+    }
+
     /** Whether this ratio of one broker's figure to another's means that the first is worse. */
     public boolean isWorse(double ratio) {
-        return timesWorse(ratio) > 1;
+        return !isContext() && timesWorse(ratio) > 1;
     }
 
     /** The ratio, inverted if necessary so that a higher value is worse. */

@@ -4,12 +4,14 @@ import io.mlog.benchmarks.brokers.Cluster;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * One candidate's running brokers in one round, and the method by which loads are measured on them.
- * It belongs to the comparison's thread.
+ * One candidate's running brokers, and the method by which loads are measured on them. It belongs
+ * to the comparison's thread.
  */
 public final class Trial {
     public static final double MEASURED_SECONDS = 5;
@@ -19,8 +21,13 @@ public final class Trial {
 
     public static final double FIRST_WARM_UP_SECONDS = 15;
 
+    /** The length of a first warm-up, if the loads run in turns. */
+    private static final int WARM_UP_TURNS = 5;
+
     private final Cluster cluster;
     private final double scale;
+    private final Optional<Duration> turn;
+    private final Set<String> seen = new HashSet<>();
     private final Set<Traffic> warmed = EnumSet.noneOf(Traffic.class);
 
     /** Loads of one kind run much of the same code, so a broker compiles it only for the first. */
@@ -43,7 +50,15 @@ public final class Trial {
      * @param scale multiplies durations and sizes; 1 is the full size
      */
     public Trial(Cluster cluster, double scale) {
+        this(cluster, scale, Optional.empty());
+    }
+
+    /**
+     * @param turn if present, the length of every measurement
+     */
+    public Trial(Cluster cluster, double scale, Optional<Duration> turn) {
         this.cluster = cluster;
+        this.turn = turn;
         this.scale = scale;
     }
 
@@ -59,6 +74,22 @@ public final class Trial {
         return Duration.ofMillis(Math.max(1, Math.round(atFullScale * scale * 1000)));
     }
 
+    /** The length of a measurement. */
+    public Duration measured(double atFullScale) {
+        return turn.orElseGet(() -> seconds(atFullScale));
+    }
+
+    /** Whether these brokers get a load of this name for the first time. */
+    public boolean isFirst(String load) {
+        return seen.add(load);
+    }
+
+    /** The length of the warm-up of a load that the brokers have not compiled yet. */
+    public Duration firstWarmUp(double atFullScale) {
+        return turn.map(length -> length.multipliedBy(WARM_UP_TURNS))
+                .orElseGet(() -> seconds(atFullScale));
+    }
+
     /**
      * The length of the warm-up that the caller must now run, before a measurement. After the first
      * load of a kind, it is half of {@code measured}.
@@ -71,7 +102,9 @@ public final class Trial {
         }
         // Several brokers compile their code on the same cores, which takes longer.
         int factor = cold && cluster.nodes().size() > 1 ? 2 : 1;
-        return first ? seconds(factor * FIRST_WARM_UP_SECONDS) : measured.dividedBy(2);
+        return first
+                ? firstWarmUp(FIRST_WARM_UP_SECONDS).multipliedBy(factor)
+                : measured.dividedBy(2);
     }
 
     /** Warms the brokers up with a load of producers or consumers. */
@@ -80,14 +113,14 @@ public final class Trial {
     }
 
     public void warmUp(Traffic traffic, Pass pass) throws Exception {
-        repeat(pass, nextWarmUp(traffic, seconds(MEASURED_SECONDS)));
+        repeat(pass, nextWarmUp(traffic, measured(MEASURED_SECONDS)));
     }
 
     /** Returns the rate and the CPU time per record, in a map to which the caller may add. */
     public Map<Figure, Double> measure(Pass pass) throws Exception {
         double cpuBefore = cluster.cpuSeconds();
         long beganNanos = System.nanoTime();
-        long records = repeat(pass, seconds(MEASURED_SECONDS));
+        long records = repeat(pass, measured(MEASURED_SECONDS));
         return cost(records, secondsSince(beganNanos), cluster.cpuSeconds() - cpuBefore);
     }
 

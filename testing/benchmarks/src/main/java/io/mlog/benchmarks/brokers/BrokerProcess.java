@@ -13,6 +13,9 @@ import java.util.concurrent.TimeUnit;
 final class BrokerProcess {
     private static final double TICKS_PER_SECOND = 100; // USER_HZ, 100 on every Linux we know of
 
+    private static final int OWN_TIME = 11;
+    static final int CHILDREN_TIME = 13;
+
     private final Process process;
     private final Path log;
 
@@ -61,9 +64,15 @@ final class BrokerProcess {
 
     /** User and system time of the process since its start, in seconds. */
     double cpuSeconds() throws IOException {
-        String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
+        return cpuSeconds(String.valueOf(process.pid()), OWN_TIME);
+    }
+
+    /** The sum of a user time in /proc/PID/stat and of the system time after it. */
+    static double cpuSeconds(String pid, int field) throws IOException {
+        String stat = Files.readString(Path.of("/proc", pid, "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+        return (Long.parseLong(fields[field]) + Long.parseLong(fields[field + 1]))
+                / TICKS_PER_SECOND;
     }
 
     /** Resident memory, in MiB. */

@@ -270,16 +270,15 @@ public final class Cluster implements AutoCloseable {
      * comes too early may never get its first batch in.
      */
     private void awaitServed(String topic, int partitions) throws InterruptedException {
-        Map<TopicPartition, OffsetSpec> ends =
-                IntStream.range(0, partitions)
-                        .boxed()
-                        .collect(
-                                Collectors.toMap(
-                                        partition -> new TopicPartition(topic, partition),
-                                        partition -> OffsetSpec.latest()));
         await(
                 "the leaders of " + topic + " answer",
-                () -> admin.listOffsets(ends).all().get().size() == partitions);
+                () -> admin.listOffsets(ends(topic, partitions)).all().get().size() == partitions);
+    }
+
+    private static Map<TopicPartition, OffsetSpec> ends(String topic, int partitions) {
+        return IntStream.range(0, partitions)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest()));
     }
 
     private boolean isCreated(NewTopic topic) throws InterruptedException, ExecutionException {
@@ -311,6 +310,18 @@ public final class Cluster implements AutoCloseable {
                                 .allMatch(each ->
                                         each.leader() != null
                                                 && each.isr().size() == nodes.size()));
+    }
+
+    /** The sum of the topic's end offsets. */
+    public long records(String topic) throws InterruptedException, ExecutionException {
+        return admin
+                .listOffsets(ends(topic, partitions(topic).size()))
+                .all()
+                .get()
+                .values()
+                .stream()
+                .mapToLong(end -> end.offset())
+                .sum();
     }
 
     /** The partitions of the topic as the brokers describe them. */

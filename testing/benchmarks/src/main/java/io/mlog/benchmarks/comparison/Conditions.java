@@ -27,6 +27,7 @@ record Conditions(Path checkout, Path kafkaJars, Options options) {
                 "machine", machine(),
                 "file system", Files.getFileStore(options.data()).toString(),
                 "environment", Integer.toHexString(variables().hashCode()),
+                "turn", options.turn().map(Object::toString).orElse("none"),
                 "scale", String.valueOf(options.scale()));
     }
 

@@ -44,6 +44,7 @@ record Headlines(Report report) {
     private static Stream<Line> asWorst(Row row) {
         String title = "mlog's worst result: " + row.title() + ". ";
         return Arrays.stream(Figure.values())
+                .filter(figure -> !figure.isContext())
                 .map(figure -> new Line(row.name(), figure, title + figure.title()));
     }
 

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +25,7 @@ import java.util.SequencedMap;
 /**
  * Compares mlog with Apache Kafka. For each setup in each round, the candidates run one after the
  * other, so that a drift of the machine affects all of them. Their order changes with each round.
+ * With {@code --turn}, the brokers of a setup stay up together, and alternate after each row.
  *
  * <p>Arguments: a built checkout, the directory of Kafka's jars, and those of {@link Options}.
  */
@@ -36,6 +37,7 @@ public final class KafkaComparison {
     private final Conditions conditions;
     private final Results results;
     private final WorkFolder folder;
+    private final Map<Candidate, Trial> running = new HashMap<>();
     private final List<String> failures = new ArrayList<>();
 
     private KafkaComparison(Path checkout, Path kafkaJars, Options options)
@@ -103,16 +105,27 @@ public final class KafkaComparison {
             makeStartupCaches(options.before().get());
         }
         progress("to resume this run, repeat the command with --results " + options.results());
-        List<Candidate> order = new ArrayList<>(candidates);
-        for (int round = 1; round <= options.rounds(); round++) {
+        if (options.turn().isPresent()) {
             for (Setup setup : setups) {
-                for (Candidate candidate : order) {
-                    trial(round, setup.only(row -> options.runs(candidate, row)), candidate);
+                rounds(setup.rows().stream().map(row -> setup.only(row::equals)).toList());
+                for (Candidate candidate : candidates) {
+                    stop(candidate);
                 }
             }
-            Collections.reverse(order);
+        } else {
+            rounds(setups);
         }
         report();
+    }
+
+    private void rounds(List<Setup> parts) throws IOException, InterruptedException, Refused {
+        for (int round = 1; round <= options.rounds(); round++) {
+            for (Setup part : parts) {
+                for (Candidate candidate : round % 2 == 1 ? candidates : candidates.reversed()) {
+                    trial(round, part.only(row -> options.runs(candidate, row)), candidate);
+                }
+            }
+        }
     }
 
     /** A copied checkout lacks caches that fit, and would start slowly. */
@@ -132,10 +145,11 @@ public final class KafkaComparison {
         }
         String title = "round %d of %d, %s".formatted(round, options.rounds(), candidate.name());
         progress(title);
-        Path directory = folder.fresh();
+        Trial kept = running.get(candidate);
+        Path directory = kept == null ? folder.fresh() : kept.cluster().directory();
         SequencedMap<String, Map<Figure, Double>> figures = new LinkedHashMap<>();
         try {
-            measure(setup, candidate, directory, figures);
+            measure(setup, kept == null ? start(setup, candidate, directory) : kept, figures);
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -143,41 +157,51 @@ public final class KafkaComparison {
             failures.add(title + ", " + names.get(figures.size()) + ": " + e);
             e.printStackTrace(System.err);
             Cluster.printLogs(directory);
-            return;
-        } finally {
+            stop(candidate);
             WorkFolder.delete(directory);
+            return;
+        }
+        if (options.turn().isEmpty()) {
+            stop(candidate);
         }
         folder.awaitExitIfEnding();
         results.require(conditions.read());
         results.add(round, candidate.name(), figures);
     }
 
-    private void measure(
-            Setup setup,
-            Candidate candidate,
-            Path directory,
-            Map<String, Map<Figure, Double>> figures)
-            throws Exception {
+    private Trial start(Setup setup, Candidate candidate, Path directory)
+            throws IOException, InterruptedException {
         Extras extras =
                 setup.settings()
                         .of(Files.createDirectory(directory.resolve("store")), options.scale());
-        try (Cluster cluster = new Cluster(candidate, setup.brokers(), directory, extras)) {
-            candidate.started(cluster);
-            Trial trial = new Trial(cluster, options.scale());
-            for (Row row : setup.rows()) {
-                cluster.flushDisk();
-                Map<Figure, Double> measured = new EnumMap<>(row.workload().measure(trial));
-                // At a small scale, a measurement may end before the first record or clock tick.
-                if (options.scale() >= 1
-                        && !measured.values().stream().allMatch(Double::isFinite)) {
-                    throw new IOException("the load had no records or no CPU time: " + measured);
-                }
-                figures.put(row.name(), measured);
-                StringBuilder line = new StringBuilder("  " + row.name());
-                measured.forEach(
-                        (figure, value) -> line.append(" %s=%.2f".formatted(figure, value)));
-                progress(line.toString());
+        Cluster cluster = new Cluster(candidate, setup.brokers(), directory, extras);
+        Trial trial = new Trial(cluster, options.scale(), options.turn());
+        running.put(candidate, trial);
+        candidate.started(cluster);
+        return trial;
+    }
+
+    private void stop(Candidate candidate) throws IOException {
+        Trial trial = running.remove(candidate);
+        if (trial != null) {
+            trial.cluster().close();
+            WorkFolder.delete(trial.cluster().directory());
+        }
+    }
+
+    private void measure(Setup setup, Trial trial, Map<String, Map<Figure, Double>> figures)
+            throws Exception {
+        for (Row row : setup.rows()) {
+            trial.cluster().flushDisk();
+            Map<Figure, Double> measured = new EnumMap<>(row.workload().measure(trial));
+            // At a small scale, a measurement may end before the first record or clock tick.
+            if (options.scale() >= 1 && !measured.values().stream().allMatch(Double::isFinite)) {
+                throw new IOException("the load had no records or no CPU time: " + measured);
             }
+            figures.put(row.name(), measured);
+            StringBuilder line = new StringBuilder("  " + row.name());
+            measured.forEach((figure, value) -> line.append(" %s=%.2f".formatted(figure, value)));
+            progress(line.toString());
         }
     }
 

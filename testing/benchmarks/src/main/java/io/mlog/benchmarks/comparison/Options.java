@@ -3,6 +3,7 @@ package io.mlog.benchmarks.comparison;
 import io.mlog.benchmarks.brokers.Candidate;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 /**
  * What the caller asks of the comparison.
  *
+ * @param turn if present, the brokers stay up for all rounds, and each measurement lasts this long
  * @param rows names of the rows to run; empty for all
  * @param brokers names of the brokers to run; empty for all
  * @param before another checkout of mlog, built, that runs too
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 record Options(
         int rounds,
         double scale,
+        Optional<Duration> turn,
         Set<String> rows,
         Set<String> brokers,
         Optional<Path> before,
@@ -43,6 +46,8 @@ record Options(
               --brokers NAME,…   only these of: kafka, kafka fsync, before, mlog os, mlog; and of those that
                                  run only if named: before os, mlog files, mlog acls, kafka tls, mlog tls.
                                  The last is compared with each of the others.
+              --turn SECONDS     keep the brokers up for all rounds, and measure each load for this long.
+                                 It needs --rows, and suits CPU times and rates.
               --with CHECKOUT    also run another built checkout of mlog, as "before"
               --data DIRECTORY   where the brokers' data goes, to choose the file system
               --results FILE     store the figures there; if the file exists, resume its run
@@ -67,6 +72,7 @@ record Options(
                         "target",
                         "benchmarks",
                         "%tF-%<tH%<tM%<tS.properties".formatted(System.currentTimeMillis()));
+        Optional<Duration> turn = Optional.empty();
         boolean write = false;
         List<String> numbers = new ArrayList<>();
         for (int at = 0; at < arguments.size(); at++) {
@@ -86,6 +92,12 @@ record Options(
             switch (argument) {
                 case "--rows" -> rows = names(value);
                 case "--brokers" -> brokers = names(value);
+                case "--turn" ->
+                        turn =
+                                Optional.of(
+                                        Duration.ofMillis(
+                                                Math.round(
+                                                        1000 * number(argument, value, 0.1, 60))));
                 case "--with" -> before = Optional.of(folder(argument, value, "dist/lib"));
                 case "--data" -> data = folder(argument, value, "");
                 case "--results" -> results = Path.of(value);
@@ -100,19 +112,30 @@ record Options(
             throw new Refused("ROUNDS is a whole number, not " + rounds);
         }
         double scale = number("SCALE", numbers.size() < 2 ? "1" : numbers.get(1), 0.01, 2);
+        if (turn.isPresent() && rows.isEmpty()) {
+            throw new Refused("--turn needs --rows, because some rows need new brokers");
+        }
         boolean whole = scale == 1 && rows.isEmpty() && brokers.isEmpty();
         if (write && (!whole || rounds < LEAST_PUBLISHED_ROUNDS)) {
             throw new Refused(
                     "--write needs at least %d rounds at scale 1, without --rows and --brokers"
                             .formatted(LEAST_PUBLISHED_ROUNDS));
         }
-        return new Options((int) rounds, scale, rows, brokers, before, data, results, write);
+        return new Options((int) rounds, scale, turn, rows, brokers, before, data, results, write);
     }
 
     /** The setups with the rows that were asked for. */
     List<Setup> chosenOf(List<Setup> all) throws Refused {
         check("--rows", rows, all.stream().flatMap(setup -> setup.rows().stream()).map(Row::name));
-        return all.stream().map(setup -> setup.only(this::isChosen)).toList();
+        List<Setup> chosen = all.stream().map(setup -> setup.only(this::isChosen)).toList();
+        for (Setup setup : chosen) {
+            for (Row row : setup.rows()) {
+                if (turn.isPresent() && !row.section().isRepeatable()) {
+                    throw new Refused("the row '%s' cannot run with --turn".formatted(row.name()));
+                }
+            }
+        }
+        return chosen;
     }
 
     private boolean isChosen(Row row) {

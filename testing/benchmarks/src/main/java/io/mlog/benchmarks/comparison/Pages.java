@@ -26,7 +26,7 @@ record Pages(Path checkout) {
             """
             Each figure is the median of %d rounds of one run. A ratio is the median of the rounds' ratios, with their range in parentheses. It is **bold where mlog is worse.** An empty cell was not measured.
 
-            *Kafka with fsync* has `log.flush.interval.messages=1`, which gives mlog's guarantee. In *mixed traffic*, one producer sends keyed records at a fixed rate while a consumer group reads them.
+            *Kafka with fsync* has `log.flush.interval.messages=1`, which gives mlog's guarantee. In *mixed traffic*, one producer sends keyed records at a fixed rate while a consumer group reads them. The *disk probe* fsyncs one block every 20 ms during a load, which shows stalls of the disk.
 
             """;
 

@@ -63,7 +63,7 @@ record Report(Results results, int rounds, List<Row> rows, List<String> brokers)
         for (String broker : columns) {
             Spread own = spread(broker, row, figure);
             cells.add(
-                    columns.size() == 1 || figure == Figure.GROWTH
+                    columns.size() == 1 || figure == Figure.GROWTH || figure == Figure.PEER_RATIO
                             ? own.rangeText()
                             : own.medianText());
         }

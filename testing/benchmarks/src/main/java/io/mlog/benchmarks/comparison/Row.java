@@ -28,6 +28,7 @@ record Row(
         FSYNC("The latency that fsync adds"),
         THROUGHPUT("Maximum throughput"),
         REQUESTS("Small requests"),
+        INTERFACES("Commands and HTTP"),
         OPERATIONS("Start, memory and failover"),
         ALONE("Results for mlog alone"),
 
@@ -38,6 +39,11 @@ record Row(
 
         Section(String title) {
             this.title = title;
+        }
+
+        /** Whether all of its rows can run repeatedly on the same brokers. */
+        boolean isRepeatable() {
+            return this != OPERATIONS && this != ALONE && this != ON_REQUEST;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.benchmarks.comparison;
 
 import static io.mlog.benchmarks.comparison.Row.Section.ALONE;
 import static io.mlog.benchmarks.comparison.Row.Section.FSYNC;
+import static io.mlog.benchmarks.comparison.Row.Section.INTERFACES;
 import static io.mlog.benchmarks.comparison.Row.Section.LATENCY;
 import static io.mlog.benchmarks.comparison.Row.Section.MIXED;
 import static io.mlog.benchmarks.comparison.Row.Section.ON_REQUEST;
@@ -22,6 +23,7 @@ import io.mlog.benchmarks.loads.IdlePartitions;
 import io.mlog.benchmarks.loads.KeyedLoad;
 import io.mlog.benchmarks.loads.MixedLoad;
 import io.mlog.benchmarks.loads.Neighbour;
+import io.mlog.benchmarks.loads.OwnInterfaces;
 import io.mlog.benchmarks.loads.Produce;
 import io.mlog.benchmarks.loads.ShareWorkers;
 import io.mlog.benchmarks.loads.SmallRequests;
@@ -78,6 +80,7 @@ final class Rows {
                 oneBroker(launcher),
                 keyed(1_000),
                 keyed(4_000),
+                ownInterfaces(),
                 new Setup(
                         1,
                         new Row(
@@ -264,6 +267,45 @@ final class Rows {
                         DEFAULTS,
                         "Three brokers: `kill -9` of a leader",
                         Failover::killed));
+    }
+
+    private static Setup ownInterfaces() {
+        return new Setup(
+                1,
+                own(
+                        "command-produce",
+                        "`mlog produce` of 300 MB; the peer is kcat",
+                        OwnInterfaces::commandProduce),
+                own(
+                        "command-consume",
+                        "`mlog consume` of 300 MB; the peer is kcat",
+                        OwnInterfaces::commandConsume),
+                own(
+                        "http-produce",
+                        "HTTP produce of 300 MB; the peer is kcat",
+                        OwnInterfaces::httpProduce),
+                own(
+                        "http-consume",
+                        "HTTP consume of 300 MB; the peer is kcat",
+                        OwnInterfaces::httpConsume),
+                own(
+                        "http-filter",
+                        "HTTP's key filter on 300 MB; the peer is `mlog search`",
+                        OwnInterfaces::httpFilter),
+                own("topic-list", "`mlog topic list`", own -> own.shortCommand("mlog topic list")),
+                own(
+                        "consume-one",
+                        "`mlog consume --max 1`",
+                        own -> own.shortCommand("mlog consume lines --max 1")));
+    }
+
+    private interface OwnLoad {
+        Map<Figure, Double> measure(OwnInterfaces own) throws Exception;
+    }
+
+    private static Row own(String name, String title, OwnLoad load) {
+        return new Row(
+                name, INTERFACES, MLOG, title, trial -> load.measure(new OwnInterfaces(trial)));
     }
 
     private static Setup keyed(int partitions) {

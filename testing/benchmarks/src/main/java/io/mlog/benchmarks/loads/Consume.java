@@ -55,10 +55,14 @@ public record Consume(Records records) {
     }
 
     /**
-     * Creates the topic and sends only full batches, so that all brokers store the same batches.
+     * Creates the topic unless it exists. Sends only full batches, so that all brokers store the
+     * same batches.
      */
     static void fill(Cluster cluster, Records records, int count)
             throws IOException, InterruptedException {
+        if (cluster.hasTopic(records.topic())) {
+            return;
+        }
         cluster.createTopic(records.topic(), records.partitions());
         try (var producer = cluster.producer(records.settings() + " linger.ms=10000")) {
             new InTurnProducer(count, 0)

@@ -43,11 +43,15 @@ public record KeyedLoad(int partitions) {
         var producer = cluster.producer("acks=all");
         try {
             Trial.Pass pass = pass(producer, count);
-            Trial.repeat(pass, trial.seconds(WARM_UP_SECONDS));
+            Trial.repeat(
+                    pass,
+                    trial.isFirst(TOPIC)
+                            ? trial.firstWarmUp(WARM_UP_SECONDS)
+                            : trial.measured(MEASURED_SECONDS));
             double cpuBefore = cluster.cpuSeconds();
             long beganNanos = System.nanoTime();
             acknowledged.set(0);
-            Trial.repeat(pass, trial.seconds(MEASURED_SECONDS));
+            Trial.repeat(pass, trial.measured(MEASURED_SECONDS));
             if (failure.get() != null) {
                 throw new IllegalStateException("a record was not acknowledged", failure.get());
             }

@@ -14,7 +14,11 @@ final class Latencies {
     Map<Figure, Double> measure(Trial trial, Trial.Pass pass) throws Exception {
         trial.warmUp(pass);
         micros = IntStream.builder();
-        Map<Figure, Double> figures = trial.measure(pass);
+        Map<Figure, Double> figures;
+        try (DiskProbe probe = new DiskProbe(trial.cluster())) {
+            probe.start();
+            figures = probe.addedTo(trial.measure(pass));
+        }
         int[] sorted = micros.build().sorted().toArray();
         figures.remove(Figure.RATE);
         figures.put(Figure.P50, InTurnProducer.percentileMs(sorted, 50));

@@ -34,11 +34,18 @@ public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes,
         this(launcher, partitions, perSecond, bytes, Trial.FIXED_RATE_SECONDS);
     }
 
-    public Map<Figure, Double> measure(Trial trial) throws IOException, InterruptedException {
+    public Map<Figure, Double> measure(Trial trial) throws Exception {
+        try (DiskProbe probe = new DiskProbe(trial.cluster())) {
+            return probe.addedTo(run(trial, probe));
+        }
+    }
+
+    private Map<Figure, Double> run(Trial trial, DiskProbe probe)
+            throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
         String topic = "mixed-" + partitions;
         cluster.createTopic(topic, trial.scaled(partitions));
-        Duration measured = trial.seconds(seconds);
+        Duration measured = trial.measured(seconds);
         Duration warmUp = trial.nextWarmUp(Trial.Traffic.GROUPS, measured.dividedBy(2));
         Path errors = Files.createTempFile(cluster.directory(), "bench", ".log");
         Process bench =
@@ -50,9 +57,11 @@ public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes,
         try (BufferedReader lines = bench.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.equals(phase("measure"))) {
+                    probe.start();
                     cpuSeconds -= cluster.cpuSeconds();
                 } else if (line.equals(phase("drain"))) {
                     cpuSeconds += cluster.cpuSeconds();
+                    probe.stop();
                 }
                 result = line;
             }
@@ -61,6 +70,9 @@ public record MixedLoad(Path launcher, int partitions, int perSecond, int bytes,
             }
         } finally {
             bench.destroyForcibly();
+        }
+        if (cpuSeconds < 0) {
+            throw new IOException("mlog bench did not report the end of its measurement");
         }
         String latency = result.substring(result.indexOf(ACKNOWLEDGEMENTS));
         double records = number(result, "recordsPerSecond") * measured.toMillis() / 1000;

@@ -27,6 +27,7 @@ public record Neighbour(Records load) {
         Cluster cluster = trial.cluster();
         cluster.createTopic(load.topic(), load.partitions());
         try (var producer = cluster.producer(load.settings());
+                var probe = new DiskProbe(cluster);
                 FileChannel file =
                         FileChannel.open(
                                 cluster.directory().resolve("neighbour"),
@@ -35,17 +36,20 @@ public record Neighbour(Records load) {
             trial.warmUp(() -> produce(producer, trial.scaled(load.perSecond())).length);
             FutureTask<Long> writing = new FutureTask<>(() -> write(file, trial));
             Thread.ofPlatform().daemon().start(writing);
+            probe.start();
             int[] sorted = produce(producer, trial.scaled(load.count()));
+            probe.stop();
             System.err.printf("the neighbour wrote for %d ms%n", writing.get());
-            return Map.of(
-                    Figure.P50,
-                    InTurnProducer.percentileMs(sorted, 50),
-                    Figure.P99,
-                    InTurnProducer.percentileMs(sorted, 99),
-                    Figure.P999,
-                    InTurnProducer.percentileMs(sorted, 99.9),
-                    Figure.LONGEST_WAIT,
-                    InTurnProducer.percentileMs(sorted, 100));
+            return probe.addedTo(
+                    Map.of(
+                            Figure.P50,
+                            InTurnProducer.percentileMs(sorted, 50),
+                            Figure.P99,
+                            InTurnProducer.percentileMs(sorted, 99),
+                            Figure.P999,
+                            InTurnProducer.percentileMs(sorted, 99.9),
+                            Figure.LONGEST_WAIT,
+                            InTurnProducer.percentileMs(sorted, 100)));
         }
     }
 

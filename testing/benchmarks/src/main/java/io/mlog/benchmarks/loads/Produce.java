@@ -38,20 +38,23 @@ public record Produce(Records pass) {
     public Map<Figure, Double> atFixedRate(Trial trial) throws Exception {
         Cluster cluster = trial.cluster();
         cluster.createTopic(pass.topic(), pass.partitions());
-        try (var producer = cluster.producer(pass.settings())) {
-            Duration measured = trial.seconds(Trial.FIXED_RATE_SECONDS);
+        try (var producer = cluster.producer(pass.settings());
+                var probe = new DiskProbe(cluster)) {
+            Duration measured = trial.measured(Trial.FIXED_RATE_SECONDS);
             write(producer, trial.nextWarmUp(Trial.Traffic.RECORDS, measured.dividedBy(2)));
+            probe.start();
             double cpuBefore = cluster.cpuSeconds();
             int[] sorted = write(producer, measured).latenciesMicros().sorted().toArray();
-            return Map.of(
-                    Figure.CPU_PER_RECORD,
-                    (cluster.cpuSeconds() - cpuBefore) * 1e6 / sorted.length,
-                    Figure.P50,
-                    InTurnProducer.percentileMs(sorted, 50),
-                    Figure.P99,
-                    InTurnProducer.percentileMs(sorted, 99),
-                    Figure.P999,
-                    InTurnProducer.percentileMs(sorted, 99.9));
+            return probe.addedTo(
+                    Map.of(
+                            Figure.CPU_PER_RECORD,
+                            (cluster.cpuSeconds() - cpuBefore) * 1e6 / sorted.length,
+                            Figure.P50,
+                            InTurnProducer.percentileMs(sorted, 50),
+                            Figure.P99,
+                            InTurnProducer.percentileMs(sorted, 99),
+                            Figure.P999,
+                            InTurnProducer.percentileMs(sorted, 99.9)));
         }
     }
 

@@ -18,10 +18,8 @@ public record ShareWorkers(int workers) {
     public Map<Figure, Double> measure(Trial trial) throws Exception {
         Cluster broker = trial.cluster();
         int records = Math.max(LEAST_RECORDS, trial.scaled(QUEUE.count()));
-        if (!broker.hasTopic(QUEUE.topic())) {
-            Consume.fill(broker, QUEUE, records);
-        }
-        Duration measured = trial.seconds(Trial.MEASURED_SECONDS);
+        Consume.fill(broker, QUEUE, records);
+        Duration measured = trial.measured(Trial.MEASURED_SECONDS);
         Duration warmUp = trial.nextWarmUp(Trial.Traffic.SHARE_GROUPS, measured);
         long endNanos = System.nanoTime() + warmUp.toNanos();
         for (long left = warmUp.toNanos(); left > 0; left = endNanos - System.nanoTime()) {

@@ -152,6 +152,29 @@ class ComparisonTest {
     }
 
     @Test
+    void aSlowDiskProbeDoesNotCountAgainstMlog() throws IOException {
+        add("kafka", "steady", Figure.PROBE_P999, 1, 1, 1);
+        add("mlog", "steady", Figure.PROBE_P999, 9, 9, 9);
+
+        assertThat(report.tables()).contains("| Disk probe: p99.9, ms | 1.00 | 9.00 | 9.00 |");
+        assertThat(new Headlines(report).tableRows()).isEmpty();
+    }
+
+    @Test
+    void turnsRejectRowsThatNeedNewBrokers() throws Refused {
+        List<Setup> setups = Rows.setups(ROOT);
+
+        assertThat(Options.parse(List.of("--turn", "2", "--rows", "large")).chosenOf(setups))
+                .isNotEmpty();
+        assertThatThrownBy(() ->
+                        Options.parse(List.of("--turn", "2", "--rows", "large,failover"))
+                                .chosenOf(setups))
+                .hasMessage("the row 'failover' cannot run with --turn");
+        assertThatThrownBy(() -> Options.parse(List.of("--turn", "2")))
+                .hasMessageStartingWith("--turn needs --rows");
+    }
+
+    @Test
     void theManualDescribesEveryRow() throws IOException {
         List<String> names = ROWS.stream().map(row -> "`" + row.name() + "`").toList();
 
