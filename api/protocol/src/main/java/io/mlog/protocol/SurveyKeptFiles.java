@@ -22,6 +22,7 @@ public final class SurveyKeptFiles {
      * @param topicId if present, only the data with this ID, whose {@code logs} are also returned
      * @param topic if present, only the data with this former name
      * @param after if present, only the totals of later IDs
+     * @param last if present, the data with later IDs can be omitted
      * @param verify whether to verify the checksums of the deleted topic with {@code topicId}
      */
     @Sent(to = Destination.EACH_BROKER, impact = Impact.READ, by = Sender.BROKER)
@@ -31,6 +32,7 @@ public final class SurveyKeptFiles {
             Optional<TopicId> topicId,
             Optional<String> topic,
             Optional<TopicId> after,
+            Optional<TopicId> last,
             @OmitDefault boolean verify)
             implements RpcRequest<Response> {}
 

@@ -67,32 +67,25 @@ public final class BrokerKeptFiles implements Feature, KeptFiles {
 
     @Override
     public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
+        return list(ids, () -> setAside(ids));
+    }
+
+    @Override
+    public CompletableFuture<List<KeptReplica>> overview(Set<TopicId> entries) {
+        return list(entries, () -> on(shortReads, setAside::overview));
+    }
+
+    private CompletableFuture<List<KeptReplica>> list(
+            Set<TopicId> ids, Supplier<CompletableFuture<List<KeptReplica>>> setAsideLogs) {
         return deleted.list(ids)
                 .thenCompose(found ->
                         ofRetentions(ids)
                                 .thenCombine(
-                                        setAside(ids),
+                                        setAsideLogs.get(),
                                         (retentions, aside) ->
                                                 Stream.of(found, retentions, aside)
                                                         .flatMap(List::stream)
                                                         .toList()));
-    }
-
-    @Override
-    public CompletableFuture<List<KeptReplica>> listNamed(String topic) {
-        Set<TopicId> ids = new HashSet<>();
-        for (KeptTopic entry : metadata.get().kept().topics().values()) {
-            if (entry.name().equals(topic)) {
-                ids.add(entry.id());
-            }
-        }
-        return ids.isEmpty()
-                ? list(ids)
-                : list(ids)
-                        .thenCombine(
-                                setAside(Set.of()),
-                                (kept, aside) ->
-                                        Stream.concat(kept.stream(), aside.stream()).toList());
     }
 
     @Override
@@ -110,18 +103,13 @@ public final class BrokerKeptFiles implements Feature, KeptFiles {
 
     private CompletableFuture<List<KeptReplica>> ofRetentions(Set<TopicId> ids) {
         Set<TopicId> entries = new HashSet<>(metadata.get().kept().retentions().values());
-        if (!ids.isEmpty()) {
-            entries.retainAll(ids);
-        }
+        entries.retainAll(ids);
         return entries.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
                 : on(shortReads, () -> keptRetention.list(entries));
     }
 
     private CompletableFuture<List<KeptReplica>> setAside(Set<TopicId> ids) {
-        if (ids.isEmpty()) {
-            return on(shortReads, setAside::overview);
-        }
         MetadataImage image = metadata.get();
         return ids.stream().allMatch(id -> SetAsideTopics.isKnown(image, id))
                 ? CompletableFuture.completedFuture(List.of())

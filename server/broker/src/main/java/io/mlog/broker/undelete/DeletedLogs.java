@@ -35,7 +35,7 @@ public final class DeletedLogs {
     }
 
     /**
-     * The logs with these IDs, or all logs if the set is empty.
+     * The logs with these IDs.
      *
      * @throws IOException also if a log exists but is not kept yet, so that nobody counts it as
      *     lost
@@ -53,7 +53,7 @@ public final class DeletedLogs {
             throws IOException {
         long remainingBytes = verifiedBytes;
         List<KeptReplica> found = new ArrayList<>();
-        for (TopicId id : ids.isEmpty() ? image.kept().topics().keySet() : ids) {
+        for (TopicId id : ids) {
             KeptTopic topic = image.kept().topics().get(id);
             if (topic == null || !(topic.cause() instanceof KeptTopic.Deletion)) {
                 continue;

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Joins the metadata and the brokers' totals into one page of kept data. Each broker reports its
@@ -33,6 +34,33 @@ record Listing(MetadataImage image, long nowMs) {
     static final Comparator<TopicId> ORDER =
             Comparator.comparingLong(TopicId::mostSignificantBits)
                     .thenComparingLong(TopicId::leastSignificantBits);
+
+    /** A broker reads the directory of every partition on a page, within a survey's timeout. */
+    static final int PAGE_PARTITIONS = 5000;
+
+    /** The ID after which the page must end, because its entries have too many partitions. */
+    Optional<TopicId> lastId(ListDeletedTopics.Request request) {
+        if (request.metadataOnly()) {
+            return Optional.empty();
+        }
+        int partitions = 0;
+        for (KeptTopic entry : entries(image, request.topic(), request.after()).toList()) {
+            partitions += entry.partitions().size();
+            if (partitions >= PAGE_PARTITIONS) {
+                return Optional.of(entry.id());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The metadata's entries with this name that follow an ID, in the order of pages. */
+    static Stream<KeptTopic> entries(
+            MetadataImage image, Optional<String> topic, Optional<TopicId> after) {
+        return image.kept().topics().values().stream()
+                .filter(entry -> topic.map(entry.name()::equals).orElse(true))
+                .filter(entry -> isAfter(entry.id(), after))
+                .sorted(Comparator.comparing(KeptTopic::id, ORDER));
+    }
 
     ListDeletedTopics.Response page(
             ListDeletedTopics.Request request,
@@ -45,7 +73,12 @@ record Listing(MetadataImage image, long nowMs) {
         KeptImage kept = image.kept();
         kept.topics().forEach((id, topic) -> add(ids, id, topic.name(), request));
         kept.discarded().forEach((id, discarded) -> add(ids, id, discarded.name(), request));
-        List<TopicId> page = ids.stream().limit(ListDeletedTopics.MAX_ENTRIES).toList();
+        Optional<TopicId> last = lastId(request);
+        List<TopicId> page =
+                ids.stream()
+                        .takeWhile(id -> isUpTo(id, last))
+                        .limit(ListDeletedTopics.MAX_ENTRIES)
+                        .toList();
 
         List<Entry> entries = new ArrayList<>();
         List<Discard> discards = new ArrayList<>();
@@ -60,9 +93,7 @@ record Listing(MetadataImage image, long nowMs) {
                 entries,
                 discards,
                 Brokers.names(image, unreachable),
-                page.size() < ListDeletedTopics.MAX_ENTRIES
-                        ? Optional.empty()
-                        : Optional.of(page.getLast()));
+                page.size() < ListDeletedTopics.MAX_ENTRIES ? last : Optional.of(page.getLast()));
     }
 
     /** The totals by ID, and then by broker. */
@@ -109,6 +140,10 @@ record Listing(MetadataImage image, long nowMs) {
 
     static boolean isAfter(TopicId id, Optional<TopicId> after) {
         return after.isEmpty() || ORDER.compare(id, after.get()) > 0;
+    }
+
+    static boolean isUpTo(TopicId id, Optional<TopicId> last) {
+        return last.isEmpty() || ORDER.compare(id, last.get()) <= 0;
     }
 
     private static Total sum(Total first, Total second) {

@@ -41,7 +41,12 @@ record LocalFiles(int self, KeptFiles files, TopicService topics, Executor worke
             TopicId id = request.topicId().get();
             return request.verify() ? files.verify(id) : files.list(Set.of(id));
         }
-        return request.topic().map(files::listNamed).orElseGet(() -> files.list(Set.of()));
+        return files.overview(
+                Listing.entries(topics.metadata(), request.topic(), request.after())
+                        .map(KeptTopic::id)
+                        .takeWhile(id -> Listing.isUpTo(id, request.last()))
+                        .limit(ListDeletedTopics.MAX_ENTRIES)
+                        .collect(Collectors.toSet()));
     }
 
     CompletableFuture<ReadKeptFiles.Response> read(ReadKeptFiles.Request request) {

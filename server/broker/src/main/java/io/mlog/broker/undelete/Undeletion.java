@@ -252,6 +252,7 @@ final class Undeletion {
                                 id,
                                 Optional.of(request.topic()),
                                 Optional.empty(),
+                                Optional.empty(),
                                 true));
         unreachable.addAll(responses.failures().keySet());
         return responses.received();

@@ -108,6 +108,7 @@ public final class Undeletions implements Feature, UndeleteService, KeptData {
                                             Optional.empty(),
                                             request.topic(),
                                             request.after(),
+                                            listing(image).lastId(request),
                                             false));
                     return listing(image)
                             .page(request, surveys.received(), surveys.failures().keySet(), caller);
@@ -195,6 +196,7 @@ public final class Undeletions implements Feature, UndeleteService, KeptData {
                                     new SurveyKeptFiles.Request(
                                             image.appliedIndex(),
                                             Optional.of(entry.id()),
+                                            Optional.empty(),
                                             Optional.empty(),
                                             Optional.empty(),
                                             false));

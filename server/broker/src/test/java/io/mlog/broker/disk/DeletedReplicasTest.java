@@ -70,7 +70,8 @@ final class DeletedReplicasTest extends OneOfThreeBrokers {
     }
 
     private List<KeptReplica> survey() throws IOException {
-        return new DeletedLogs(directory, 1).list(metadata.image(), Set.of());
+        return new DeletedLogs(directory, 1)
+                .list(metadata.image(), metadata.image().kept().topics().keySet());
     }
 
     private List<String> directories() throws IOException {

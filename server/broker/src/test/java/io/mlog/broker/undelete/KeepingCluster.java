@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The real metadata rules and the service of broker 1, with the kept files of three brokers. */
 final class KeepingCluster implements MetadataLog, BrokerClient {
@@ -40,6 +41,7 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
     final Set<Integer> failingToPrepare = new HashSet<>();
     final List<Integer> prepared = new ArrayList<>();
     final List<ReturnPlan.Copy> copied = new ArrayList<>();
+    final List<Set<TopicId>> overviews = new ArrayList<>();
     boolean failingToCopy;
     CommandAdmission admission = CommandAdmission.ALL;
 
@@ -85,6 +87,10 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
 
     /** Creates a topic with one partition. */
     TopicId create(String name, Integer... replicas) {
+        return create(name, List.of(List.of(replicas)));
+    }
+
+    TopicId create(String name, List<List<Integer>> replicas) {
         TopicId id = newId();
         apply(
                 new MetadataCommand.CreateTopic(
@@ -92,7 +98,7 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                         id,
                         MetadataCommand.DEFAULT,
                         MetadataCommand.DEFAULT,
-                        List.of(List.of(replicas)),
+                        replicas,
                         Map.of()));
         return id;
     }
@@ -131,10 +137,14 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                 new KeptFiles() {
                     @Override
                     public CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids) {
+                        return read(ids::contains);
+                    }
+
+                    private CompletableFuture<List<KeptReplica>> read(Predicate<TopicId> wanted) {
                         return CompletableFuture.completedFuture(
                                 files.stream()
                                         .filter(log -> log.brokerId() == broker)
-                                        .filter(log -> ids.isEmpty() || ids.contains(log.id()))
+                                        .filter(log -> wanted.test(log.id()))
                                         .toList());
                     }
 
@@ -144,8 +154,10 @@ final class KeepingCluster implements MetadataLog, BrokerClient {
                     }
 
                     @Override
-                    public CompletableFuture<List<KeptReplica>> listNamed(String topic) {
-                        return list(Set.of());
+                    public CompletableFuture<List<KeptReplica>> overview(Set<TopicId> entries) {
+                        overviews.add(entries);
+                        return read(
+                                id -> entries.contains(id) || LocalFiles.isSetAside(image(), id));
                     }
 
                     @Override

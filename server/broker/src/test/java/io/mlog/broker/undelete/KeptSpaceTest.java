@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Kept data never takes the space that records need. */
@@ -192,7 +191,10 @@ final class KeptSpaceTest extends OneOfThreeBrokers {
         KeptLog rest = directory.kept().describe(topic(1));
         assertThat(directory.kept().holes(topic(1), rest, false))
                 .containsExactly(new OffsetGap(0, 100));
-        assertThat(new DeletedLogs(directory, 1).list(metadata.image(), Set.of())).isEmpty();
+        assertThat(
+                        new DeletedLogs(directory, 1)
+                                .list(metadata.image(), metadata.image().kept().topics().keySet()))
+                .isEmpty();
     }
 
     @Test

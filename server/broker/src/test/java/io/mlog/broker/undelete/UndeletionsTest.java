@@ -23,10 +23,12 @@ import io.mlog.protocol.ListDeletedTopics;
 import io.mlog.protocol.ListDeletedTopics.Entry;
 import io.mlog.protocol.UndeleteTopic;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +98,43 @@ class UndeletionsTest {
 
         assertThat(entries).extracting(Entry::topicId).containsExactlyInAnyOrderElementsOf(visible);
         assertThat(entries).extracting(Entry::localBytes).containsOnly(200L);
+    }
+
+    @Test
+    void aListReadsEachDeletedTopicOnceAndFewPartitionsForEachPage() {
+        List<TopicId> all = new ArrayList<>();
+        int partitions = Listing.PAGE_PARTITIONS / 2;
+        for (int i = 0; i < 5; i++) {
+            TopicId id = cluster.create("wide" + i, Collections.nCopies(partitions, List.of(1)));
+            cluster.apply(new MetadataCommand.DeleteTopic("wide" + i, id));
+            cluster.keep(id, "wide" + i, Kind.DELETED, 1);
+            all.add(id);
+            all.add(cluster.setAside("aside" + i, Kind.UNKNOWN, 2));
+        }
+
+        List<Entry> entries = new ArrayList<>();
+        Optional<TopicId> after = Optional.empty();
+        do {
+            ListDeletedTopics.Response page = list(after);
+            entries.addAll(page.entries());
+            after = page.next();
+        } while (after.isPresent());
+
+        assertThat(entries).extracting(Entry::topicId).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(entries).extracting(Entry::localBytes).containsOnly(100L);
+        // Each of the three brokers gets three pages.
+        assertThat(cluster.overviews)
+                .extracting(Set::size)
+                .containsExactly(2, 2, 2, 2, 2, 2, 1, 1, 1);
+    }
+
+    @Test
+    void aListForAnUnknownNameReadsNoDeletedTopic() {
+        cluster.deleted("orders", 1);
+        var request = new ListDeletedTopics.Request(Optional.of("other"), Optional.empty(), false);
+
+        assertThat(Brokers.await(cluster.service.list(request, caller)).entries()).isEmpty();
+        assertThat(cluster.overviews).containsExactly(Set.of(), Set.of(), Set.of());
     }
 
     @Test

@@ -21,14 +21,11 @@ public interface KeptFiles {
      */
     record Chunk(ByteBuffer batches, int nextPosition, long newestMs) {}
 
-    /**
-     * The logs with these IDs. An empty set gives all logs, but only the sizes of those that were
-     * set aside.
-     */
+    /** The logs with these IDs. */
     CompletableFuture<List<KeptReplica>> list(Set<TopicId> ids);
 
-    /** The logs of the entries with this former name, and the sizes of all that were set aside. */
-    CompletableFuture<List<KeptReplica>> listNamed(String topic);
+    /** The logs of these entries of the metadata, and the sizes of all that were set aside. */
+    CompletableFuture<List<KeptReplica>> overview(Set<TopicId> entries);
 
     /** The live topics among these whose files this broker would drop if they were deleted now. */
     CompletableFuture<Set<TopicId>> wouldDrop(Set<TopicId> topics);

@@ -71,8 +71,8 @@ public final class SetAsideLogs {
     /** Those in one child of the data directory; none if it does not name its partition. */
     public Map<Origin, List<Path>> filesIn(Path child) throws IOException {
         boolean unknown = isUnknown(child);
-        if (!store.isDirectory(child)
-                || KeptDirectories.isKept(child)
+        if (KeptDirectories.isKept(child)
+                || !store.isDirectory(child)
                 || (!unknown && PartitionDirectories.isOutOfUse(child))) {
             return Map.of();
         }
