@@ -5,6 +5,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.LogSummary;
 import io.mlog.services.records.OffsetFound;
@@ -187,6 +188,12 @@ public final class FencingRecordService implements RecordService {
     public CompletableFuture<OffsetFound> findOffset(
             TopicPartition partition, OffsetWanted wanted) {
         return records.findOffset(partition, wanted);
+    }
+
+    @Override
+    public CompletableFuture<OffsetFound> findOffset(
+            TopicPartition partition, OffsetWanted wanted, LoopBudget budget) {
+        return records.findOffset(partition, wanted, budget);
     }
 
     @Override

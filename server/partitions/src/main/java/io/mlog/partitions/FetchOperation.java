@@ -1,6 +1,7 @@
 package io.mlog.partitions;
 
-import io.mlog.services.runtime.WakeUps;
+import io.mlog.records.HandOffException;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.UserParts;
@@ -11,6 +12,7 @@ import io.mlog.services.records.PartitionFetched;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.records.WatchedPartition;
 import io.mlog.services.runtime.Timer;
+import io.mlog.services.runtime.WakeUps;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +33,16 @@ final class FetchOperation implements WaitingFetch {
     private static final Logger LOG = LoggerFactory.getLogger(FetchOperation.class);
 
     /**
-     * The maximum number of partitions with unread records for which {@link #areRecordsCached}
-     * queries the log.
+     * The maximum number of partitions with unread records for which {@link #mayReadOnLoop} queries
+     * the log.
      */
     private static final int MAX_CACHE_CHECKS = 64;
+
+    /**
+     * A fetch of more unverified bytes goes to a scan thread at once. The hand-off then costs
+     * little compared with the verification.
+     */
+    private static final int MAX_VERIFIED_ON_LOOP_BYTES = 256 << 10;
 
     /** A fetch of more partitions counts against the budget while it waits. */
     private static final int UNCOUNTED_PARTITIONS = 16;
@@ -119,7 +127,7 @@ final class FetchOperation implements WaitingFetch {
 
     void start() {
         phase = command.maxWaitMs() <= 0 ? Phase.DOWNLOADING : Phase.WAITING;
-        if (areRecordsCached()) {
+        if (mayReadOnLoop()) {
             attempt(phase, false);
         } else {
             loadInBackground();
@@ -127,17 +135,24 @@ final class FetchOperation implements WaitingFetch {
     }
 
     /**
-     * Whether the read would probably not wait for the disk. Does not block. Returns false for a
-     * very large fetch, because the check itself would be slow. A partition that is read from its
-     * recent tail needs no system call for the check, so it does not count toward that limit.
+     * Whether each partition's records are warm, or so few that a read under a budget is worth an
+     * attempt. Does not block. Returns false for a very large fetch, because the check itself would
+     * be slow. A partition that is read from its recent tail needs no system call for the check, so
+     * it does not count toward that limit.
      */
-    private boolean areRecordsCached() {
+    private boolean mayReadOnLoop() {
         long nowMs = timer.nowMs();
+        LoopBudget budget = new LoopBudget();
         int checks = 0;
+        long coldBytes = 0;
         for (FetchedPart part : parts) {
             if (part.isBehind()) {
                 checks += part.isInRecentTail(nowMs) ? 0 : 1;
-                if (checks > MAX_CACHE_CHECKS || !part.areRecordsAtHand()) {
+                if (checks <= MAX_CACHE_CHECKS && !part.areRecordsAtHand()) {
+                    coldBytes += part.estimateBytes();
+                    part.readWithin(budget);
+                }
+                if (checks > MAX_CACHE_CHECKS || coldBytes > MAX_VERIFIED_ON_LOOP_BYTES) {
                     return false;
                 }
             }
@@ -196,7 +211,9 @@ final class FetchOperation implements WaitingFetch {
                     return Next.LOAD;
                 }
             }
-            read();
+            if (!read(mayBlock)) {
+                return Next.LOAD;
+            }
             boolean satisfied = isSatisfied();
             if (!satisfied
                     && downloadsChecked != phase
@@ -225,16 +242,24 @@ final class FetchOperation implements WaitingFetch {
         }
     }
 
-    private void read() {
+    /** Returns false, and keeps no records, if the read must be repeated on a scan thread. */
+    private boolean read(boolean mayBlock) {
         int remainingBytes = command.maxBytes();
         boolean first = true;
-        for (FetchedPart part : parts) {
+        for (int i = 0; i < parts.size(); i++) {
+            FetchedPart part = parts.get(i);
             if (!part.isSettled()) {
-                part.read(remainingBytes, first);
+                try {
+                    part.read(remainingBytes, first, mayBlock);
+                } catch (HandOffException _) {
+                    parts.subList(0, i).forEach(FetchedPart::release);
+                    return false;
+                }
                 first = first && part.recordBytes() == 0;
                 remainingBytes = Math.max(0, remainingBytes - part.result().records().sizeBytes());
             }
         }
+        return true;
     }
 
     private boolean isSatisfied() {

@@ -1,5 +1,7 @@
 package io.mlog.partitions;
 
+import io.mlog.records.HandOffException;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.FetchMarks;
 import io.mlog.services.records.Isolation;
@@ -28,6 +30,9 @@ final class FetchedPart implements RemoteWait {
     private State state = State.DUE;
     private int recordBytes;
 
+    /** Set if the next read must prove that it does not wait for the disk. */
+    private @Nullable LoopBudget budget;
+
     private enum State {
         /** The next attempt reads it: it has changed, has records, or did not fit. */
         DUE,
@@ -47,15 +52,19 @@ final class FetchedPart implements RemoteWait {
 
     /**
      * Reads at most {@code leftBytes}, but one batch in any case if no earlier part has records.
+     *
+     * @throws HandOffException only after {@link #readWithin}, and unless {@code mayBlock}
      */
-    void read(int leftBytes, boolean first) {
+    void read(int leftBytes, boolean first, boolean mayBlock) {
+        LoopBudget limit = mayBlock ? null : budget;
+        budget = null;
         Partition partition = partitions.find(wanted.partition());
         reader = partition == null ? null : partition.reader();
         state = State.DUE;
         result =
                 reader == null
                         ? partitions.absent(wanted.partition())
-                        : read(reader, Math.min(leftBytes, wanted.maxBytes()), first);
+                        : read(reader, Math.min(leftBytes, wanted.maxBytes()), first, limit);
         if (result.message() != null || result.divergence().isPresent()) {
             recordBytes = 0;
             state = state == State.DOWNLOAD_FAILED ? state : State.FAILED;
@@ -64,9 +73,10 @@ final class FetchedPart implements RemoteWait {
         }
     }
 
-    private PartitionFetched read(ReplicaReader from, int maxBytes, boolean first) {
+    private PartitionFetched read(
+            ReplicaReader from, int maxBytes, boolean first, @Nullable LoopBudget limit) {
         seen = from.changes();
-        PartitionFetched fetched = from.read(wanted, command, maxBytes, first, this);
+        PartitionFetched fetched = from.read(wanted, command, maxBytes, first, this, limit);
         boolean onlyGaps =
                 command.gaps() != FetchCommand.Gaps.AS_STORED
                         && GapSkipping.isOnlyGaps(fetched.records());
@@ -76,7 +86,7 @@ final class FetchedPart implements RemoteWait {
                             fetched,
                             wanted,
                             command,
-                            next -> from.read(next, command, maxBytes, first, this));
+                            next -> from.read(next, command, maxBytes, first, this, limit));
             onlyGaps = GapSkipping.isOnlyGaps(fetched.records());
         }
         recordBytes = onlyGaps ? 0 : fetched.records().sizeBytes();
@@ -181,6 +191,25 @@ final class FetchedPart implements RemoteWait {
                         .log()
                         .canReadWithoutBlocking(
                                 wanted.offset(), Math.min(command.maxBytes(), wanted.maxBytes()));
+    }
+
+    /**
+     * An estimate of the bytes that a read returns, or {@link Integer#MAX_VALUE} if the local log
+     * lacks the offset.
+     */
+    long estimateBytes() {
+        Partition partition = partitions.find(wanted.partition());
+        if (partition == null || wanted.offset() < partition.log().logStartOffset()) {
+            return Integer.MAX_VALUE;
+        }
+        return Math.min(
+                Math.min(command.maxBytes(), wanted.maxBytes()),
+                partition.log().estimateBytesFrom(wanted.offset()));
+    }
+
+    /** Restricts the next read to the page cache and the budget. */
+    void readWithin(LoopBudget limit) {
+        budget = limit;
     }
 
     boolean lacksTransactions() {

@@ -11,12 +11,12 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.Prefetchable;
-import io.mlog.services.runtime.WakeUps;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchLimits;
 import io.mlog.records.Codec;
+import io.mlog.records.LoopBudget;
 import io.mlog.records.Recompression;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.Room;
@@ -37,6 +37,7 @@ import io.mlog.services.records.RecordService;
 import io.mlog.services.records.ValueValidation;
 import io.mlog.services.records.WaitingFetch;
 import io.mlog.services.runtime.Timer;
+import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.schemas.RegistryWrites;
 import io.mlog.services.security.Caller;
 import io.mlog.services.topics.RegistryAccess;
@@ -457,13 +458,26 @@ public final class LocalRecords implements RecordService {
 
     @Override
     public CompletableFuture<OffsetFound> findOffset(TopicPartition name, OffsetWanted wanted) {
+        return find(name, wanted, null);
+    }
+
+    @Override
+    public CompletableFuture<OffsetFound> findOffset(
+            TopicPartition name, OffsetWanted wanted, LoopBudget budget) {
+        return find(name, wanted, budget);
+    }
+
+    private CompletableFuture<OffsetFound> find(
+            TopicPartition name, OffsetWanted wanted, @Nullable LoopBudget budget) {
         Partition partition = partitions.find(name);
         if (partition == null) {
             return CompletableFuture.failedFuture(partitions.refusal(name));
         }
-        return CommittedEnd.reached(partition, timer)
-                .thenCompose(
-                        committed -> lookups.find(partition, wanted, Isolation.READ_UNCOMMITTED));
+        CompletableFuture<Void> committed = CommittedEnd.reached(partition, timer);
+        // After a wait, the lookup starts on a thread that does not own the budget.
+        LoopBudget usable = committed.isDone() ? budget : null;
+        return committed.thenCompose(
+                _ -> lookups.find(partition, wanted, Isolation.READ_UNCOMMITTED, usable));
     }
 
     @Override

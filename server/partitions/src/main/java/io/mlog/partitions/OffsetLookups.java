@@ -2,6 +2,8 @@ package io.mlog.partitions;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.records.HandOffException;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.WorkMemory;
 import io.mlog.services.records.Isolation;
@@ -11,10 +13,11 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds offsets by position or time. A lookup that may wait for the disk or the remote store runs
- * on another thread.
+ * Finds offsets by position or time. A lookup that must wait for the disk or the remote store, or
+ * that exceeds the request's budget, runs on another thread.
  */
 final class OffsetLookups {
     private static final long MEMORY_WAIT_MS = 20_000;
@@ -31,12 +34,24 @@ final class OffsetLookups {
         T run() throws IOException;
     }
 
+    private interface Search {
+        OffsetFound in(TimeLookup lookup);
+    }
+
+    /**
+     * Starts a lookup.
+     *
+     * @param budget null if the calling thread must not read records
+     */
     CompletableFuture<OffsetFound> find(
-            Partition partition, OffsetWanted wanted, Isolation isolation) {
+            Partition partition,
+            OffsetWanted wanted,
+            Isolation isolation,
+            @Nullable LoopBudget budget) {
         TieredLog tiered = partition.tiered();
         return switch (wanted) {
             case OffsetWanted.Stable(OffsetWanted stable) ->
-                    find(partition, stable, Isolation.READ_COMMITTED);
+                    find(partition, stable, Isolation.READ_COMMITTED, budget);
             case OffsetWanted.Earliest() ->
                     now(() -> new OffsetFound(tiered.startOffset(), -1, partition.leaderEpoch()));
             case OffsetWanted.EarliestLocal() -> now(tiered::earliestLocal);
@@ -52,16 +67,33 @@ final class OffsetLookups {
             case OffsetWanted.MaxTimestamp() ->
                     RemoteTimeLookup.isNeeded(partition, Long.MIN_VALUE)
                             ? remote(partition, isolation, RemoteTimeLookup::maxTimestamp)
-                            : on(scans, () -> local(partition, isolation).maxTimestamp());
+                            : search(partition, isolation, budget, TimeLookup::maxTimestamp);
             case OffsetWanted.Near(long timestampMs) ->
                     RemoteTimeLookup.isNeeded(partition, timestampMs)
                             ? remote(partition, isolation, it -> it.near(timestampMs))
-                            : find(partition, new OffsetWanted.AtOrAfter(timestampMs), isolation);
+                            : find(
+                                    partition,
+                                    new OffsetWanted.AtOrAfter(timestampMs),
+                                    isolation,
+                                    budget);
             case OffsetWanted.AtOrAfter(long timestampMs) ->
                     RemoteTimeLookup.isNeeded(partition, timestampMs)
                             ? remote(partition, isolation, it -> it.atOrAfter(timestampMs))
-                            : on(scans, () -> local(partition, isolation).atOrAfter(timestampMs));
+                            : search(partition, isolation, budget, it -> it.atOrAfter(timestampMs));
         };
+    }
+
+    private CompletableFuture<OffsetFound> search(
+            Partition partition, Isolation isolation, @Nullable LoopBudget budget, Search search) {
+        if (budget != null && !budget.isSpent()) {
+            CompletableFuture<OffsetFound> found =
+                    now(() -> search.in(TimeLookup.onLeader(partition, isolation, budget)));
+            if (!found.isCompletedExceptionally()
+                    || !(found.exceptionNow() instanceof HandOffException)) {
+                return found;
+            }
+        }
+        return on(scans, () -> search.in(local(partition, isolation)));
     }
 
     private TimeLookup local(Partition partition, Isolation isolation) {

@@ -10,6 +10,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicId;
 import io.mlog.records.AbortedTransaction;
+import io.mlog.records.LoopBudget;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.Isolation;
@@ -45,18 +46,24 @@ final class ReplicaReader implements FetchSource {
 
     // ---- consumers
 
-    /** Reads for a consumer, and counts errors. */
+    /**
+     * Reads for a consumer, and counts errors.
+     *
+     * @param budget as for {@link io.mlog.storage.log.PartitionLog#reader}
+     */
     PartitionFetched read(
             PartitionFetch request,
             FetchCommand command,
             int maxBytes,
             boolean atLeastOneBatch,
-            RemoteWait wait) {
-        PartitionFetched fetched = readable(request, command, maxBytes, atLeastOneBatch, wait);
+            RemoteWait wait,
+            @Nullable LoopBudget budget) {
+        PartitionFetched fetched =
+                readable(request, command, maxBytes, atLeastOneBatch, wait, budget);
         if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE
                 && replica.tiered().isOnlyRemote(request.offset())) {
             // Local retention has removed the segment during the read.
-            fetched = readable(request, command, maxBytes, atLeastOneBatch, wait);
+            fetched = readable(request, command, maxBytes, atLeastOneBatch, wait, budget);
         }
         if (fetched.error() != ErrorCode.NONE) {
             replica.countRejection(fetched.error(), String.valueOf(fetched.message()));
@@ -75,7 +82,8 @@ final class ReplicaReader implements FetchSource {
             FetchCommand command,
             int maxBytes,
             boolean atLeastOneBatch,
-            RemoteWait wait) {
+            RemoteWait wait,
+            @Nullable LoopBudget budget) {
         PartitionFetched rejection = validateFetch(request, command.allowFollower());
         if (rejection != null) {
             return rejection;
@@ -90,8 +98,8 @@ final class ReplicaReader implements FetchSource {
             return readRemote(request.offset(), maxBytes, atLeastOneBatch, committed, wait);
         }
         return committed
-                ? readStable(request.offset(), maxBytes, limit, atLeastOneBatch)
-                : read(request.offset(), maxBytes, limit, atLeastOneBatch);
+                ? readStable(request.offset(), maxBytes, limit, atLeastOneBatch, budget)
+                : read(request.offset(), maxBytes, limit, atLeastOneBatch, budget);
     }
 
     private PartitionFetched readRemote(
@@ -469,19 +477,34 @@ final class ReplicaReader implements FetchSource {
     // ---- responses
 
     private PartitionFetched read(long offset, int maxBytes, long limit, boolean atLeastOneBatch) {
+        return read(offset, maxBytes, limit, atLeastOneBatch, null);
+    }
+
+    private PartitionFetched read(
+            long offset,
+            int maxBytes,
+            long limit,
+            boolean atLeastOneBatch,
+            @Nullable LoopBudget budget) {
         try {
-            return found(replica.log().read(offset, maxBytes, limit, atLeastOneBatch));
+            return found(
+                    replica.log().reader(budget).read(offset, maxBytes, limit, atLeastOneBatch));
         } catch (MlogException rejection) {
             return failed(replica.repair().consumerError(rejection.code()), rejection.reason());
         }
     }
 
     private PartitionFetched readStable(
-            long offset, int maxBytes, long limit, boolean atLeastOneBatch) {
+            long offset,
+            int maxBytes,
+            long limit,
+            boolean atLeastOneBatch,
+            @Nullable LoopBudget budget) {
         try {
             StableReader.Read read =
                     replica.log()
                             .stable()
+                            .within(budget)
                             .read(
                                     offset,
                                     maxBytes,

@@ -1,12 +1,14 @@
 package io.mlog.partitions;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.records.LoopBudget;
 import io.mlog.records.RawRecords;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.RecordsSlice;
 import io.mlog.records.Room;
 import io.mlog.services.records.Isolation;
 import io.mlog.services.records.OffsetFound;
+import io.mlog.storage.log.LogReader;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.segment.FoundBatch;
 import java.io.IOException;
@@ -16,13 +18,16 @@ import java.util.function.LongPredicate;
 
 /**
  * Finds records of one partition by their timestamps: the log finds the batch, this class searches
- * its records. Blocks on the disk; any thread.
+ * its records. Blocks on the disk unless its room is a {@link LoopBudget}; any thread.
  */
 final class TimeLookup {
     static final OffsetFound NOTHING = new OffsetFound(-1, -1, -1);
 
+    private static final int MAX_BYTES = RecordsCheck.MAX_DECOMPRESSED_BYTES;
+
     private final Room room;
     private final PartitionLog log;
+    private final LogReader reader;
     private final long startOffset;
     private final long limitOffset;
 
@@ -30,6 +35,7 @@ final class TimeLookup {
         this.startOffset = startOffset;
         this.room = room;
         this.log = log;
+        this.reader = log.reader(room instanceof LoopBudget budget ? budget : null);
         this.limitOffset = limitOffset;
     }
 
@@ -48,10 +54,10 @@ final class TimeLookup {
     }
 
     /** The first readable record with a timestamp at or after {@code timestampMs}. */
-    OffsetFound atOrAfter(long timestampMs) throws IOException {
+    OffsetFound atOrAfter(long timestampMs) {
         long from = Math.max(startOffset, log.logStartOffset());
         while (true) {
-            Optional<FoundBatch> batch = log.offsetForTimestamp(timestampMs, from, limitOffset);
+            Optional<FoundBatch> batch = reader.offsetForTimestamp(timestampMs, from, limitOffset);
             if (batch.isEmpty()) {
                 return NOTHING;
             }
@@ -65,9 +71,9 @@ final class TimeLookup {
     }
 
     /** The first readable record with the largest timestamp. */
-    OffsetFound maxTimestamp() throws IOException {
+    OffsetFound maxTimestamp() {
         long start = Math.max(startOffset, log.logStartOffset());
-        FoundBatch batch = log.maxTimestampOffset(start, limitOffset).orElse(null);
+        FoundBatch batch = reader.maxTimestampOffset(start, limitOffset).orElse(null);
         if (batch == null) {
             return NOTHING;
         }
@@ -75,13 +81,14 @@ final class TimeLookup {
             return firstIn(batch, start, batch.maxTimestampMs());
         }
         OffsetFound here = firstIn(batch, start, largestIn(batch, start));
-        FoundBatch later = log.maxTimestampOffset(batch.lastOffset() + 1, limitOffset).orElse(null);
+        FoundBatch later =
+                reader.maxTimestampOffset(batch.lastOffset() + 1, limitOffset).orElse(null);
         return later == null || later.maxTimestampMs() <= here.timestampMs()
                 ? here
                 : firstIn(later, start, later.maxTimestampMs());
     }
 
-    private long largestIn(FoundBatch batch, long fromOffset) throws IOException {
+    private long largestIn(FoundBatch batch, long fromOffset) {
         long[] largest = {Long.MIN_VALUE};
         walk(
                 batch,
@@ -93,20 +100,27 @@ final class TimeLookup {
         return largest[0];
     }
 
-    private OffsetFound firstIn(FoundBatch batch, long fromOffset, long timestampMs)
-            throws IOException {
+    private OffsetFound firstIn(FoundBatch batch, long fromOffset, long timestampMs) {
         return walk(batch, fromOffset, recordMs -> recordMs >= timestampMs);
     }
 
     /** The first record of the batch from {@code fromOffset} on whose timestamp is wanted. */
-    private OffsetFound walk(FoundBatch batch, long fromOffset, LongPredicate wanted)
-            throws IOException {
+    private OffsetFound walk(FoundBatch batch, long fromOffset, LongPredicate wanted) {
         long from = Math.max(batch.baseOffset(), fromOffset);
-        RecordsSlice slice = log.read(from, 1, limitOffset, true);
         try {
-            return inBatch(slice, 0, slice.sizeBytes(), from, wanted, room);
+            return reader.readBatch(
+                            from,
+                            limitOffset,
+                            room,
+                            bytes ->
+                                    firstWanted(
+                                            RawRecords.openVerified(bytes, 0, MAX_BYTES, room),
+                                            bytes,
+                                            from,
+                                            wanted))
+                    .orElse(NOTHING);
         } finally {
-            slice.release();
+            room.giveBackAll();
         }
     }
 
@@ -118,19 +132,26 @@ final class TimeLookup {
             room.take(size);
             ByteBuffer bytes = ByteBuffer.allocate(size);
             slice.read(at, bytes);
-            int leaderEpoch = BatchHeader.leaderEpoch(bytes, 0);
-            try (RawRecords records =
-                    RawRecords.open(bytes.flip(), 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
-                while (records.next()) {
-                    if (records.offset() >= fromOffset && wanted.test(records.timestampMs())) {
-                        return new OffsetFound(
-                                records.offset(), records.timestampMs(), leaderEpoch);
-                    }
+            return firstWanted(
+                    RawRecords.open(bytes.flip(), 0, MAX_BYTES, room), bytes, fromOffset, wanted);
+        } finally {
+            room.giveBackAll();
+        }
+    }
+
+    /** Closes the records. */
+    private static OffsetFound firstWanted(
+            RawRecords records, ByteBuffer batch, long fromOffset, LongPredicate wanted) {
+        try (records) {
+            while (records.next()) {
+                if (records.offset() >= fromOffset && wanted.test(records.timestampMs())) {
+                    return new OffsetFound(
+                            records.offset(),
+                            records.timestampMs(),
+                            BatchHeader.leaderEpoch(batch, 0));
                 }
             }
             return NOTHING;
-        } finally {
-            room.giveBackAll();
         }
     }
 }

@@ -54,7 +54,8 @@ class RefusalCountersTest {
                         FetchCommand.ofConsumer(0, 0, 100, List.of()),
                         100,
                         true,
-                        missed -> {});
+                        missed -> {},
+                        null);
 
         assertThat(leader.partition.status().refusals())
                 .extracting(Refusals::code, Refusals::count)

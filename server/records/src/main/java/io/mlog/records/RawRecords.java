@@ -59,6 +59,12 @@ public final class RawRecords implements AutoCloseable {
                     ErrorCode.CORRUPT_MESSAGE,
                     "the record batch at byte " + at + " is invalid: " + state.describe());
         }
+        return openVerified(buffer, at, maxDecompressedBytes, room);
+    }
+
+    /** As {@link #open}, for a batch whose length and checksum the caller has just verified. */
+    public static RawRecords openVerified(
+            ByteBuffer buffer, int at, int maxDecompressedBytes, Room room) {
         return new RawRecords(buffer, at, RecordBytes.of(buffer, at, maxDecompressedBytes, room));
     }
 

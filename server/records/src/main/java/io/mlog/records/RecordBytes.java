@@ -165,7 +165,7 @@ final class RecordBytes implements AutoCloseable {
             }
             before += window.position();
             window.position(0).limit(count);
-        } catch (MlogException e) {
+        } catch (MlogException | HandOffException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             // The libraries report bad data with exceptions of both kinds.
@@ -174,6 +174,7 @@ final class RecordBytes implements AutoCloseable {
         if (before + window.limit() > maxBytes) {
             throw tooLarge();
         }
+        room.spend(window.limit());
         countLargeWindow();
         return true;
     }

@@ -41,6 +41,9 @@ public interface Room {
     /** Releases everything that was taken; more can be taken afterwards. */
     void giveBackAll();
 
+    /** Counts decompressed bytes, for a {@link LoopBudget}. */
+    default void spend(long bytes) {}
+
     /** The error for work that can never fit. */
     static MlogException tooLarge(long neededBytes, long limitBytes) {
         return new MlogException(

@@ -11,6 +11,7 @@ import io.mlog.protocol.FetchOffset;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.SetOffsets;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.Services;
 import io.mlog.services.groups.CommittedOffset;
 import io.mlog.services.groups.GroupCaller;
@@ -65,7 +66,8 @@ final class OffsetHandler {
                 services.records()
                         .findOffset(
                                 partition,
-                                request.uncommitted() ? wanted : new OffsetWanted.Stable(wanted));
+                                request.uncommitted() ? wanted : new OffsetWanted.Stable(wanted),
+                                new LoopBudget());
         boolean byCopy = request.allowFollower() && wanted instanceof OffsetWanted.Latest;
         call.answerWhenDone(
                 byCopy

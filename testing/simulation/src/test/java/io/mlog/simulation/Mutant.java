@@ -218,7 +218,7 @@ record Mutant(
                     new Mutant(
                             "reads are not verified",
                             STORAGE + "log/LogReader.java",
-                            "!segment.needsCheck(from.position(), to.position())",
+                            "mayBlock && !segment.needsCheck(from.position(), to.position())",
                             "to.position() > 0",
                             "replicas that are corrupt at different offsets repair each other",
                             100),

@@ -9,6 +9,7 @@ import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Operation;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.cluster.BrokerService;
 import io.mlog.services.records.OffsetFound;
 import io.mlog.services.records.OffsetWanted;
@@ -69,6 +70,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         List<CompletableFuture<ListOffsetsTopicResponse>> found =
                 new ArrayList<>(request.topics().size());
         Map<String, Set<Integer>> asked = new HashMap<>();
+        LoopBudget budget = new LoopBudget();
         for (ListOffsetsTopic topic : request.topics()) {
             if (!call.allowsOnTopic(Operation.DESCRIBE, topic.name())) {
                 found.add(CompletableFuture.completedFuture(denied(topic)));
@@ -80,7 +82,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                             topic,
                             partitions,
                             request.isolationLevel() == FetchResponseBuilder.READ_COMMITTED,
-                            call.version() >= FIRST_WITH_EPOCHS));
+                            call.version() >= FIRST_WITH_EPOCHS,
+                            budget));
         }
         call.replyWhen(
                 ServiceFutures.all(found)
@@ -89,13 +92,17 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
 
     /** Finds each partition once: a lookup may read the disk. */
     private CompletableFuture<ListOffsetsTopicResponse> find(
-            ListOffsetsTopic topic, Set<Integer> asked, boolean stable, boolean withEpochs) {
+            ListOffsetsTopic topic,
+            Set<Integer> asked,
+            boolean stable,
+            boolean withEpochs,
+            LoopBudget budget) {
         List<CompletableFuture<ListOffsetsPartitionResponse>> found =
                 new ArrayList<>(topic.partitions().size());
         for (ListOffsetsPartition partition : topic.partitions()) {
             found.add(
                     asked.add(partition.partitionIndex())
-                            ? find(topic.name(), partition, stable, withEpochs)
+                            ? find(topic.name(), partition, stable, withEpochs, budget)
                             : done(partition.partitionIndex(), ErrorCode.INVALID_REQUEST));
         }
         return ServiceFutures.all(found)
@@ -106,7 +113,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     }
 
     private CompletableFuture<ListOffsetsPartitionResponse> find(
-            String topic, ListOffsetsPartition wanted, boolean stable, boolean withEpochs) {
+            String topic,
+            ListOffsetsPartition wanted,
+            boolean stable,
+            boolean withEpochs,
+            LoopBudget budget) {
         int index = wanted.partitionIndex();
         if (index < 0) {
             return done(index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -122,7 +133,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         return offset.isEmpty()
                 ? done(index, ErrorCode.INVALID_REQUEST)
                 : ServiceFutures.settle(
-                        () -> records.findOffset(partition, offset.get()),
+                        () -> records.findOffset(partition, offset.get(), budget),
                         found -> found(index, found, withEpochs),
                         reason -> refused(index, reason.code()));
     }

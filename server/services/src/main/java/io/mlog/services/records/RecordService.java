@@ -3,6 +3,7 @@ package io.mlog.services.records;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.LoopBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,16 @@ public interface RecordService {
 
     /** Finds an offset; fails with {@link io.mlog.model.MlogException}. */
     CompletableFuture<OffsetFound> findOffset(TopicPartition partition, OffsetWanted wanted);
+
+    /**
+     * The same, but the calling thread may search cached records.
+     *
+     * @param budget shared by all lookups of a request
+     */
+    default CompletableFuture<OffsetFound> findOffset(
+            TopicPartition partition, OffsetWanted wanted, LoopBudget budget) {
+        return findOffset(partition, wanted);
+    }
 
     /**
      * The end of a leader epoch, from the partition's leader: the largest epoch at or below {@code

@@ -176,6 +176,13 @@ public final class BufferedFile implements StoreFile {
     }
 
     @Override
+    public boolean readCached(ByteBuffer target, long position) throws IOException {
+        return position + target.remaining() <= unwrittenPosition
+                ? file.readCached(target, position)
+                : StoreFile.super.readCached(target, position);
+    }
+
+    @Override
     public long size() throws IOException {
         return hasUnwritten() ? end : file.size();
     }

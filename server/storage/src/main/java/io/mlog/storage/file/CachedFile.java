@@ -161,6 +161,20 @@ final class CachedFile implements StoreFile {
         }
     }
 
+    /** False without a descriptor, because opening the file may block. */
+    @Override
+    public boolean readCached(ByteBuffer target, long position) throws IOException {
+        if (!tryPin()) {
+            return false;
+        }
+        try {
+            recentlyUsed = true;
+            return pinned().readCached(target, position);
+        } finally {
+            unpin();
+        }
+    }
+
     @Override
     public void truncate(long size) throws IOException {
         StoreFile file = pin();

@@ -316,6 +316,12 @@ public final class DeferredFiles implements FileStore {
         }
 
         @Override
+        public boolean readCached(ByteBuffer target, long position) throws IOException {
+            StoreFile file = segment;
+            return file != null && file.readCached(target, position);
+        }
+
+        @Override
         public void truncate(long size) throws IOException {
             StoreFile file = segment;
             if (file != null) {

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * <p>Only the flag {@code SYNC_FILE_RANGE_WRITE} is used. The flags that wait would return a
  * writeback error and mark it as reported, so that a later fsync could miss it.
  *
- * <p>The JDK does not reveal the descriptor of a channel, so each call opens the file for reading.
- * If the name refers to another file by then, that file is written back early, which is harmless.
+ * <p>No public API reveals the descriptor of a channel, so each call opens the file for reading. If
+ * the name refers to another file by then, that file is written back early, which is harmless.
  *
  * <p>The embedded broker omits the classes of this package whose names start with {@code Linux} or
  * {@code Real}.
@@ -89,7 +89,7 @@ final class LinuxWriteback {
     }
 
     @SuppressWarnings("restricted") // bin/mlog allows native access.
-    private static MethodHandle function(
+    static MethodHandle function(
             String name, FunctionDescriptor signature, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature, options);

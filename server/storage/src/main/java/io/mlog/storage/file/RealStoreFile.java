@@ -66,6 +66,15 @@ final class RealStoreFile implements StoreFile {
         return total;
     }
 
+    @Override
+    public boolean readCached(ByteBuffer target, long position) throws IOException {
+        return switch (LinuxCachedRead.read(channel, target, position)) {
+            case READ -> true;
+            case NOT_CACHED -> false;
+            case UNSUPPORTED -> StoreFile.super.readCached(target, position);
+        };
+    }
+
     private static ByteBuffer nextPiece(ByteBuffer buffer) {
         return buffer.isDirect() || buffer.remaining() <= MAX_HEAP_PIECE_BYTES
                 ? buffer
@@ -97,6 +106,9 @@ final class RealStoreFile implements StoreFile {
     public boolean isInMemory(long position, int bytes) throws IOException {
         if (bytes == 0) {
             return true;
+        }
+        if (position + bytes > channel.size()) {
+            return false; // A mapping would extend the file.
         }
         try (Arena arena = Arena.ofConfined()) {
             return channel.map(FileChannel.MapMode.READ_ONLY, position, bytes, arena).isLoaded();

@@ -29,6 +29,18 @@ public interface StoreFile extends Closeable {
      */
     int read(ByteBuffer target, long position) throws IOException;
 
+    /**
+     * Fills {@code target} from {@code position} if that needs no wait for the disk.
+     *
+     * @param target a direct buffer
+     * @return false if some bytes are not in memory, or the file ends before them; the target's
+     *     position and content are then undefined
+     */
+    default boolean readCached(ByteBuffer target, long position) throws IOException {
+        int bytes = target.remaining();
+        return isInMemory(position, bytes) && read(target, position) == bytes;
+    }
+
     /** Cuts the file to {@code size} bytes; does nothing when it is not longer. */
     void truncate(long size) throws IOException;
 

@@ -2,7 +2,10 @@ package io.mlog.storage.log;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.records.HandOffException;
+import io.mlog.records.LoopBudget;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.segment.BatchBoundary;
@@ -13,8 +16,11 @@ import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import io.mlog.storage.segment.SegmentSlice;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,16 +29,83 @@ import org.slf4j.LoggerFactory;
  * Reads a log concurrently with its writer, on any thread and without a lock. A read uses a
  * snapshot of the segment list, and retains the segment that it reads. If that segment was dropped
  * in the meantime, the read takes a new snapshot.
+ *
+ * <p>A reader {@link #within} a budget never blocks, and leaves every failure of the disk to a
+ * reader that may block. {@link PartitionLog} documents the public methods.
  */
-final class LogReader {
+public final class LogReader {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogReader.class);
     private final LogState log;
+    private final SegmentSearch search;
+    private final boolean mayBlock;
 
     LogReader(LogState log) {
-        this.log = log;
+        this(log, log.search(), true);
     }
 
-    RecordsSlice read(long offset, int maxBytes, long limitOffset, boolean atLeastOneBatch) {
+    private LogReader(LogState log, SegmentSearch search, boolean mayBlock) {
+        this.log = log;
+        this.search = search;
+        this.mayBlock = mayBlock;
+    }
+
+    /** A reader that throws {@link HandOffException} instead of blocking; null selects this one. */
+    LogReader within(@Nullable LoopBudget budget) {
+        return budget == null ? this : new LogReader(log, search.within(budget), false);
+    }
+
+    public RecordsSlice read(long offset, int maxBytes, long limitOffset, boolean atLeastOneBatch) {
+        return inSegment(
+                offset,
+                limitOffset,
+                (segment, truncationCount) ->
+                        slice(
+                                segment,
+                                truncationCount,
+                                offset,
+                                maxBytes,
+                                limitOffset,
+                                atLeastOneBatch));
+    }
+
+    /**
+     * Verifies the batch that contains {@code offset}, and passes it to {@code reader}. The buffer
+     * is valid only during that call, which is repeated after a truncation.
+     *
+     * @param room counts the memory of a large batch; the caller releases it
+     * @return empty if the offset is at the log end offset, or at or beyond {@code limitOffset}
+     * @throws MlogException as {@link PartitionLog#read}
+     */
+    public <T> Optional<T> readBatch(
+            long offset, long limitOffset, Room room, Function<ByteBuffer, T> reader) {
+        AtomicReference<@Nullable T> result = new AtomicReference<>();
+        var _ =
+                inSegment(
+                        offset,
+                        limitOffset,
+                        (segment, truncationCount) -> {
+                            BatchBoundary from = boundary(segment, offset);
+                            BatchBoundary end = segment.end();
+                            if (from.position() < end.position()) {
+                                BatchBoundary to = search.afterFirst(segment, from, end);
+                                T read =
+                                        search.readBatch(
+                                                segment, log.epochs(), from, to, room, reader);
+                                result.set(
+                                        segment.truncationCount() == truncationCount ? read : null);
+                            }
+                            return null;
+                        });
+        return Optional.ofNullable(result.get());
+    }
+
+    /** A read of a retained segment. A returned slice takes over the reference. */
+    private interface SegmentRead {
+        @Nullable RecordsSlice run(Segment segment, int truncationCount)
+                throws IOException, CorruptBatchException;
+    }
+
+    private RecordsSlice inSegment(long offset, long limitOffset, SegmentRead read) {
         while (true) {
             log.health().check();
             Segment[] list = log.segments().list();
@@ -52,20 +125,14 @@ final class LogReader {
             int truncationCount = segment.truncationCount();
             try {
                 checkNoHole(list, i, offset);
-                slice =
-                        slice(
-                                segment,
-                                truncationCount,
-                                offset,
-                                maxBytes,
-                                limitOffset,
-                                atLeastOneBatch);
+                slice = read.run(segment, truncationCount);
                 if (segment.truncationCount() == truncationCount) {
                     return slice == null ? RecordsSlice.EMPTY : slice;
                 }
                 // The boundaries are from before a truncation, so the read is repeated.
                 slice = null;
             } catch (CorruptBatchException e) {
+                requireMayBlock("a batch is corrupt");
                 if (log.isUnchanged(segment, truncationCount)) {
                     segment.clearVerified();
                     throw log.health().damaged(e.damage());
@@ -110,25 +177,24 @@ final class LogReader {
             throws IOException, CorruptBatchException {
         Boundaries boundaries = segment.boundaries();
         BatchBoundary end = segment.end();
-        BatchBoundary from = log.search().locate(segment, offset, boundaries, end);
+        BatchBoundary from = search.locate(segment, offset, boundaries, end);
         BatchBoundary limit =
                 limitOffset >= end.offset()
                         ? end
-                        : log.search().locate(segment, limitOffset, boundaries, end);
+                        : search.locate(segment, limitOffset, boundaries, end);
         if (limit.position() <= from.position()) {
             // The limit is inside this batch, unless its last offset is corrupt.
-            verifiedEnd(
-                    segment, truncationCount, from, log.search().afterFirst(segment, from, end));
+            verifiedEnd(segment, truncationCount, from, search.afterFirst(segment, from, end));
             return null;
         }
         BatchBoundary to = limit;
         if (limit.position() - from.position() > maxBytes) {
-            to = log.search().lastBoundaryWithin(segment, from, limit, maxBytes);
+            to = search.lastBoundaryWithin(segment, from, limit, maxBytes);
             if (to.position() == from.position()) {
                 if (!atLeastOneBatch) {
                     return null;
                 }
-                to = log.search().afterFirst(segment, from, limit);
+                to = search.afterFirst(segment, from, limit);
             }
         }
         to = verifiedEnd(segment, truncationCount, from, to);
@@ -140,20 +206,24 @@ final class LogReader {
     private BatchBoundary verifiedEnd(
             Segment segment, int truncationCount, BatchBoundary from, BatchBoundary to)
             throws IOException, CorruptBatchException {
-        if (!segment.needsCheck(from.position(), to.position())) {
+        // Under a budget, verified bytes are read again, which proves that they are cached.
+        if (mayBlock && !segment.needsCheck(from.position(), to.position())) {
             return to;
         }
-        SegmentSearch.Verified verified =
-                log.search().verify(segment, log.epochs(), from, to, _ -> {});
-        segment.checked(from.position(), verified.end().position());
+        SegmentSearch.Verified verified = search.verify(segment, log.epochs(), from, to, _ -> {});
         Damage corruption = verified.corruption();
+        if (corruption != null) {
+            requireMayBlock("a batch is corrupt");
+        }
+        segment.checked(from.position(), verified.end().position());
         if (corruption != null && log.isUnchanged(segment, truncationCount)) {
             log.health().damaged(corruption);
         }
         return verified.end();
     }
 
-    Optional<FoundBatch> offsetForTimestamp(long timestampMs, long fromOffset, long limitOffset) {
+    public Optional<FoundBatch> offsetForTimestamp(
+            long timestampMs, long fromOffset, long limitOffset) {
         log.health().check();
         long from = Math.max(fromOffset, log.startOffset());
         Segment[] list = log.segments().list();
@@ -167,12 +237,11 @@ final class LogReader {
                     searchAndRelease(
                             segment,
                             () ->
-                                    log.search()
-                                            .findByTimestamp(
-                                                    segment,
-                                                    timestampMs,
-                                                    from,
-                                                    boundary(segment, limitOffset)));
+                                    search.findByTimestamp(
+                                            segment,
+                                            timestampMs,
+                                            from,
+                                            boundary(segment, limitOffset)));
             if (found != null) {
                 return Optional.of(found);
             }
@@ -180,7 +249,7 @@ final class LogReader {
         return Optional.empty();
     }
 
-    Optional<FoundBatch> maxTimestampOffset(long fromOffset, long limitOffset) {
+    public Optional<FoundBatch> maxTimestampOffset(long fromOffset, long limitOffset) {
         log.health().check();
         long from = Math.max(fromOffset, log.startOffset());
         Segment[] list = log.segments().list();
@@ -200,7 +269,8 @@ final class LogReader {
             searchAndRelease(
                     segment,
                     () -> {
-                        segment.confirmMaxTimestamp(log.search());
+                        requireMayBlock("the segment's maximum timestamp is not confirmed");
+                        segment.confirmMaxTimestamp(search);
                         return segment;
                     });
         }
@@ -221,10 +291,9 @@ final class LogReader {
                         () -> {
                             BatchBoundary limit = boundary(segment, limitOffset);
                             return fromStart
-                                    ? log.search().maxTimestamp(segment, limit)
-                                    : log.search()
-                                            .maxTimestamp(
-                                                    segment, boundary(segment, fromOffset), limit);
+                                    ? search.maxTimestamp(segment, limit)
+                                    : search.maxTimestamp(
+                                            segment, boundary(segment, fromOffset), limit);
                         });
         return largest == null ? Long.MIN_VALUE : largest;
     }
@@ -234,10 +303,11 @@ final class LogReader {
     }
 
     /** Searches a segment that the caller has retained, and releases it. */
-    private <T extends @Nullable Object> T searchAndRelease(Segment segment, Search<T> search) {
+    private <T extends @Nullable Object> T searchAndRelease(Segment segment, Search<T> steps) {
         try {
-            return search.run();
+            return steps.run();
         } catch (CorruptBatchException e) {
+            requireMayBlock("a batch is corrupt");
             throw log.health().damaged(e.damage());
         } catch (IOException e) {
             throw unreadable(segment, e);
@@ -253,7 +323,13 @@ final class LogReader {
             throws IOException, CorruptBatchException {
         Boundaries boundaries = segment.boundaries();
         BatchBoundary end = segment.end();
-        return offset >= end.offset() ? end : log.search().locate(segment, offset, boundaries, end);
+        return offset >= end.offset() ? end : search.locate(segment, offset, boundaries, end);
+    }
+
+    private void requireMayBlock(String reason) {
+        if (!mayBlock) {
+            throw new HandOffException(reason);
+        }
     }
 
     private void checkRange(long offset, Segment[] list) {
@@ -299,6 +375,7 @@ final class LogReader {
      * An I/O error counts as corruption, so that a leader resigns. Clients get a retriable error.
      */
     MlogException unreadable(Segment segment, IOException e) {
+        requireMayBlock("the segment cannot be read");
         if (e instanceof NoDescriptorException shortage) {
             return shortage.retriable();
         }

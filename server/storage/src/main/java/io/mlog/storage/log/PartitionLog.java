@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.LoopBudget;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.compaction.CleanerOffset;
@@ -574,6 +575,17 @@ public final class PartitionLog {
      */
     public RecordsSlice read(long offset, int maxBytes, long limitOffset, boolean atLeastOneBatch) {
         return reader.read(offset, maxBytes, limitOffset, atLeastOneBatch);
+    }
+
+    /**
+     * The reader for an event loop. It verifies every batch, and throws {@link
+     * io.mlog.records.HandOffException} if the batches are not cached, are corrupt or exceed the
+     * budget.
+     *
+     * @param budget null for a reader that may block
+     */
+    public LogReader reader(@Nullable LoopBudget budget) {
+        return reader.within(budget);
     }
 
     /** The reader for {@code read_committed} consumers. */

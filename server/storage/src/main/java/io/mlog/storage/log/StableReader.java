@@ -1,6 +1,7 @@
 package io.mlog.storage.log;
 
 import io.mlog.records.AbortedTransaction;
+import io.mlog.records.LoopBudget;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.segment.CorruptBatchException;
 import io.mlog.storage.segment.Segment;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a log below its last stable offset, and tells which of the batches were aborted. Any
@@ -27,6 +29,11 @@ public final class StableReader {
     StableReader(LogState log, LogReader reader) {
         this.log = log;
         this.reader = reader;
+    }
+
+    /** Reads the batches as {@link PartitionLog#reader} does. */
+    public StableReader within(@Nullable LoopBudget budget) {
+        return budget == null ? this : new StableReader(log, reader.within(budget));
     }
 
     /** As {@link PartitionLog#read}. */

@@ -17,7 +17,16 @@ import java.util.zip.CRC32C;
 public final class BatchWalk {
     private static final int NO_EPOCH_LIMIT = -1;
 
-    private final StoreFile file;
+    /** With the default index interval, one such read reaches the header of any batch. */
+    static final int HEADERS_READ_BYTES = 4096 + BatchHeader.SIZE;
+
+    /** Reads as {@link StoreFile#read} does. */
+    interface Source {
+        int read(ByteBuffer target, long position) throws IOException;
+    }
+
+    private final Source file;
+    private final boolean headersOnly;
     private final Path path;
     private final int end;
     private final ByteBuffer window;
@@ -34,7 +43,21 @@ public final class BatchWalk {
      * @param window scratch memory of at least one header, used during the walk
      */
     public BatchWalk(StoreFile file, Path path, BatchBoundary from, int end, ByteBuffer window) {
+        this(file::read, false, path, from, end, window);
+    }
+
+    /**
+     * @param headersOnly whether the caller needs no records, so that large batches are not read
+     */
+    BatchWalk(
+            Source file,
+            boolean headersOnly,
+            Path path,
+            BatchBoundary from,
+            int end,
+            ByteBuffer window) {
         this.file = file;
+        this.headersOnly = headersOnly;
         this.path = path;
         this.end = end;
         this.window = window.clear().limit(0);
@@ -136,7 +159,7 @@ public final class BatchWalk {
      */
     private int copyWindow(int at, int wanted) throws IOException, CorruptBatchException {
         if (at < windowStart || at >= windowStart + window.limit()) {
-            window.clear().limit(Math.min(window.capacity(), end - at));
+            window.clear().limit(Math.min(nextReadBytes(), end - at));
             int count = file.read(window, at);
             window.flip();
             windowStart = at;
@@ -145,6 +168,14 @@ public final class BatchWalk {
             }
         }
         return Math.min(wanted, windowStart + window.limit() - at);
+    }
+
+    /** The batch after a large batch is probably large too. */
+    private int nextReadBytes() {
+        if (headersOnly && sizeBytes == 0) {
+            return Math.min(window.capacity(), HEADERS_READ_BYTES);
+        }
+        return headersOnly && sizeBytes > HEADERS_READ_BYTES ? BatchHeader.SIZE : window.capacity();
     }
 
     private CorruptBatchException corrupt(int at, String expected, Object found) {

@@ -1,5 +1,6 @@
 package io.mlog.storage.segment;
 
+import io.mlog.records.Room;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -27,6 +28,19 @@ public final class ScanBuffers {
         if (walkedBytes <= LONG_WALK_BYTES) {
             return take();
         }
+        return takeLarge(LONG_WALK_BYTES);
+    }
+
+    /** A window for a whole batch. The memory of a very large one is taken from {@code room}. */
+    ByteBuffer takeWhole(int batchBytes, Room room) {
+        if (batchBytes > LONG_WALK_BYTES) {
+            room.take(batchBytes);
+            return ByteBuffer.allocate(batchBytes);
+        }
+        return batchBytes <= BYTES ? take() : takeLarge(batchBytes);
+    }
+
+    private ByteBuffer takeLarge(int heapBytes) {
         ByteBuffer kept = takeFrom(large);
         if (kept != null) {
             return kept;
@@ -34,7 +48,7 @@ public final class ScanBuffers {
         return largeBuffers.getAndUpdate(count -> Math.min(large.length(), count + 1))
                         < large.length()
                 ? ByteBuffer.allocateDirect(LONG_WALK_BYTES)
-                : ByteBuffer.allocate(LONG_WALK_BYTES);
+                : ByteBuffer.allocate(heapBytes);
     }
 
     ByteBuffer take() {

@@ -323,6 +323,11 @@ public final class Segment {
         return current != null ? current : loadIndex();
     }
 
+    /** Null if {@link #index} would read the disk. */
+    @Nullable SegmentIndex loadedIndex() {
+        return index;
+    }
+
     /**
      * Estimates whether a read that starts at the batch of {@code offset} would neither verify
      * checksums nor wait for the disk. The estimate itself does neither.

@@ -1,9 +1,13 @@
 package io.mlog.storage.segment;
 
+import io.mlog.records.HandOffException;
+import io.mlog.records.LoopBudget;
+import io.mlog.records.Room;
 import io.mlog.storage.file.Damage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,14 +18,29 @@ import org.slf4j.LoggerFactory;
  * the index starts again at the beginning of the segment. If that scan succeeds, the index was
  * wrong and is rebuilt.
  *
- * <p>Any thread may call it. The caller must have retained the segment.
+ * <p>Any thread may call it. The caller must have retained the segment. A search {@link #within} a
+ * budget belongs to the budget's thread.
  */
 public final class SegmentSearch {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentSearch.class);
     private final ScanBuffers buffers;
+    private final @Nullable LoopBudget budget;
 
     public SegmentSearch(ScanBuffers buffers) {
+        this(buffers, null);
+    }
+
+    private SegmentSearch(ScanBuffers buffers, @Nullable LoopBudget budget) {
         this.buffers = buffers;
+        this.budget = budget;
+    }
+
+    /**
+     * A search that reads only cached bytes, and neither loads nor rebuilds an index. It throws
+     * {@link HandOffException} instead.
+     */
+    public SegmentSearch within(LoopBudget loopBudget) {
+        return new SegmentSearch(buffers, loopBudget);
     }
 
     /** An operation on a scan that begins at a batch boundary. */
@@ -44,8 +63,7 @@ public final class SegmentSearch {
             return cached;
         }
         BatchBoundary first = segment.first();
-        BatchBoundary from =
-                offset == first.offset() ? first : segment.index().floor(offset, first);
+        BatchBoundary from = offset == first.offset() ? first : index(segment).floor(offset, first);
         return walkFrom(segment, from, first, end, walk -> find(segment, walk, offset));
     }
 
@@ -73,7 +91,7 @@ public final class SegmentSearch {
             Segment segment, BatchBoundary from, BatchBoundary upperBound, int maxBytes)
             throws IOException, CorruptBatchException {
         long limit = (long) from.position() + maxBytes;
-        BatchBoundary near = segment.index().floorByPosition(limit, from);
+        BatchBoundary near = index(segment).floorByPosition(limit, from);
         BatchBoundary start = near.position() > from.position() ? near : from;
         ByteBuffer window = buffers.take();
         try {
@@ -131,7 +149,7 @@ public final class SegmentSearch {
             Segment segment, long timestampMs, long fromOffset, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
         BatchBoundary first = segment.first();
-        BatchBoundary from = segment.index().floorByTimestamp(timestampMs, first);
+        BatchBoundary from = index(segment).floorByTimestamp(timestampMs, first);
         AtomicReference<@Nullable FoundBatch> found = new AtomicReference<>();
         walkFrom(
                 segment,
@@ -161,7 +179,7 @@ public final class SegmentSearch {
      */
     public long maxTimestamp(Segment segment, BatchBoundary upperBound)
             throws IOException, CorruptBatchException {
-        SegmentIndex index = segment.index();
+        SegmentIndex index = index(segment);
         long before = index.timestampBefore(upperBound.position());
         BatchBoundary near = index.floorByPosition(upperBound.position(), segment.first());
         return walkFrom(
@@ -212,7 +230,9 @@ public final class SegmentSearch {
         ByteBuffer window = buffers.take(to.position() - from.position());
         BatchBoundary validEnd = from;
         try {
-            BatchWalk walk = open(segment, from, to, window);
+            BatchWalk walk =
+                    new BatchWalk(
+                            source(segment), false, segment.path(), from, to.position(), window);
             while (walk.next()) {
                 walk.checkCrc();
                 checkEpoch(segment, epochs, walk);
@@ -225,6 +245,32 @@ public final class SegmentSearch {
                 throw e;
             }
             return new Verified(validEnd, e.damage());
+        } finally {
+            buffers.giveBack(window);
+        }
+    }
+
+    /**
+     * Reads the batch between two adjacent boundaries at once, verifies it, and passes it to {@code
+     * reader}. The buffer is valid only during that call.
+     */
+    public <T> T readBatch(
+            Segment segment,
+            LeaderEpochs epochs,
+            BatchBoundary from,
+            BatchBoundary to,
+            Room room,
+            Function<ByteBuffer, T> reader)
+            throws IOException, CorruptBatchException {
+        ByteBuffer window = buffers.takeWhole(to.position() - from.position(), room);
+        try {
+            BatchWalk walk =
+                    new BatchWalk(
+                            source(segment), false, segment.path(), from, to.position(), window);
+            walk.next();
+            walk.checkCrc();
+            checkEpoch(segment, epochs, walk);
+            return reader.apply(window);
         } finally {
             buffers.giveBack(window);
         }
@@ -268,7 +314,7 @@ public final class SegmentSearch {
             try {
                 return steps.take(open(segment, from, upperBound, window));
             } catch (CorruptBatchException e) {
-                if (from.equals(fallback)) {
+                if (from.equals(fallback) || budget != null) {
                     throw e;
                 }
             }
@@ -281,8 +327,33 @@ public final class SegmentSearch {
         }
     }
 
-    private static BatchWalk open(
+    private BatchWalk open(
             Segment segment, BatchBoundary from, BatchBoundary upperBound, ByteBuffer window) {
-        return new BatchWalk(segment.file(), segment.path(), from, upperBound.position(), window);
+        return new BatchWalk(
+                source(segment), true, segment.path(), from, upperBound.position(), window);
+    }
+
+    private BatchWalk.Source source(Segment segment) {
+        LoopBudget limit = budget;
+        if (limit == null) {
+            return segment.file()::read;
+        }
+        return (target, position) -> {
+            int bytes = target.remaining();
+            // The minimum accounts for the system call.
+            limit.spend(Math.max(bytes, BatchWalk.HEADERS_READ_BYTES));
+            if (!segment.file().readCached(target, position)) {
+                throw new HandOffException("the batches are not in the page cache");
+            }
+            return bytes;
+        };
+    }
+
+    private SegmentIndex index(Segment segment) throws IOException {
+        SegmentIndex index = budget == null ? segment.index() : segment.loadedIndex();
+        if (index == null) {
+            throw new HandOffException("the index is not loaded");
+        }
+        return index;
     }
 }
