@@ -48,7 +48,8 @@ final class Decompressor {
         }
         return switch (codec) {
             // One compressed and one decompressed block of 64 KiB to 4 MiB.
-            case LZ4 -> 2L << (8 + 2 * ((frame.get(SIZE_AT) >> 4) & 7));
+            case LZ4 ->
+                    Lz4Blocks.canRead(frame) ? 0 : 2L << (8 + 2 * ((frame.get(SIZE_AT) >> 4) & 7));
             case ZSTD -> {
                 long window = Math.min(ZSTD_LARGEST_WINDOW_BYTES, zstdWindowBytes(frame));
                 yield window > ZSTD_USUAL_WINDOW_BYTES ? window : 0;
@@ -101,7 +102,10 @@ final class Decompressor {
                 Snappy.maxCompressedLength(0); // loads the library here, where failures are caught
                 yield new SnappyBlocks(records, maxBytes, room);
             }
-            case LZ4 -> new LZ4FrameInputStream(new Input(records));
+            case LZ4 ->
+                    Lz4Blocks.canRead(records)
+                            ? new Lz4Blocks(records)
+                            : new LZ4FrameInputStream(new Input(records));
             case ZSTD ->
                     new ZstdInputStreamNoFinalizer(
                             new Input(records), RecyclingBufferPool.INSTANCE);

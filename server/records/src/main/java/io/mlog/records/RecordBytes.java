@@ -6,6 +6,8 @@ import io.mlog.model.Plural;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +16,24 @@ import org.jspecify.annotations.Nullable;
  * decompressed piece by piece into one small window. Not thread-safe.
  */
 final class RecordBytes implements AutoCloseable {
-    private static final int WINDOW_BYTES = 16 * 1024;
+    private static final int WINDOW_BYTES = Lz4Blocks.BLOCK_BYTES;
+
+    /** Windows for reuse. Allocating one takes longer than decompressing a small batch. */
+    private static final Queue<byte[]> FREE_WINDOWS = new ArrayBlockingQueue<>(4);
+
     private static final byte[] NO_BYTES = new byte[0];
 
     private final @Nullable InputStream more;
     private final int maxBytes;
     private final Room room;
-    private final byte[] decompressed;
+    private byte[] decompressed;
     private final ByteBuffer window;
+
+    /** The unread part of the window. These fields are faster than the buffer's own. */
+    private int at;
+
+    private int end;
+
     private long before;
     private long libraryBytes;
     private long offHeapBytes;
@@ -31,6 +43,7 @@ final class RecordBytes implements AutoCloseable {
         this.room = room;
         this.decompressed = NO_BYTES;
         this.window = plain;
+        this.end = plain.limit();
         this.maxBytes = Integer.MAX_VALUE;
     }
 
@@ -38,8 +51,9 @@ final class RecordBytes implements AutoCloseable {
         this.more = more;
         this.room = room;
         this.libraryBytes = libraryBytes;
-        this.decompressed = new byte[WINDOW_BYTES];
-        this.window = ByteBuffer.wrap(decompressed).limit(0);
+        byte[] free = FREE_WINDOWS.poll();
+        this.decompressed = free == null ? new byte[WINDOW_BYTES] : free;
+        this.window = ByteBuffer.wrap(decompressed);
         this.maxBytes = maxBytes;
     }
 
@@ -64,30 +78,30 @@ final class RecordBytes implements AutoCloseable {
 
     /** Number of bytes read and skipped so far. */
     long position() {
-        return before + window.position();
+        return before + at;
     }
 
     boolean atEnd() {
-        return !window.hasRemaining() && !fill();
+        return at == end && !fill();
     }
 
     byte next() {
         if (atEnd()) {
             throw new RecordFormatException("it is truncated");
         }
-        return window.get();
+        return window.get(at++);
     }
 
     void skip(int count) {
         int left = count;
-        while (left > window.remaining()) {
-            left -= window.remaining();
-            window.position(window.limit());
+        while (left > end - at) {
+            left -= end - at;
+            at = end;
             if (!fill()) {
                 throw new RecordFormatException("it is truncated");
             }
         }
-        window.position(window.position() + left);
+        at += left;
     }
 
     /** Passes the next bytes to {@code pieces}; a piece is valid only during the call. */
@@ -96,11 +110,10 @@ final class RecordBytes implements AutoCloseable {
             if (atEnd()) {
                 throw new RecordFormatException("it is truncated");
             }
-            int limit = window.limit();
-            int piece = Math.min(left, window.remaining());
-            int next = window.position() + piece;
-            pieces.accept(window.limit(next));
-            window.limit(limit).position(next);
+            int piece = Math.min(left, end - at);
+            pieces.accept(window.limit(at + piece).position(at));
+            window.clear();
+            at += piece;
             left -= piece;
         }
     }
@@ -111,8 +124,8 @@ final class RecordBytes implements AutoCloseable {
      */
     ByteBuffer take(int count) {
         if (more == null) {
-            ByteBuffer view = window.slice(window.position(), count);
-            window.position(window.position() + count);
+            ByteBuffer view = window.slice(at, count);
+            at += count;
             return view;
         }
         room.take(count);
@@ -126,10 +139,10 @@ final class RecordBytes implements AutoCloseable {
         if (more != null && position() + length > maxBytes) {
             throw tooLarge();
         }
-        if (more == null ? length > window.remaining() : atEnd()) {
+        if (more == null ? length > end - at : atEnd()) {
             throw new RecordFormatException(
                     "its length is %d, with only %s remaining"
-                            .formatted(length, Plural.of(window.remaining(), "byte")));
+                            .formatted(length, Plural.of(end - at, "byte")));
         }
     }
 
@@ -155,7 +168,7 @@ final class RecordBytes implements AutoCloseable {
     }
 
     private boolean fill() {
-        if (more == null) {
+        if (more == null || decompressed.length == 0) {
             return false;
         }
         try {
@@ -163,18 +176,19 @@ final class RecordBytes implements AutoCloseable {
             if (count <= 0) {
                 return false;
             }
-            before += window.position();
-            window.position(0).limit(count);
+            before += at;
+            at = 0;
+            end = count;
         } catch (MlogException | HandOffException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             // The libraries report bad data with exceptions of both kinds.
             throw new RecordFormatException("the bytes cannot be decompressed: " + e);
         }
-        if (before + window.limit() > maxBytes) {
+        if (before + end > maxBytes) {
             throw tooLarge();
         }
-        room.spend(window.limit());
+        room.spend(end);
         countLargeWindow();
         return true;
     }
@@ -199,6 +213,11 @@ final class RecordBytes implements AutoCloseable {
     /** Idempotent. */
     @Override
     public void close() {
+        if (decompressed.length > 0) {
+            at = end; // The window's next user overwrites the unread bytes.
+            var _ = FREE_WINDOWS.offer(decompressed);
+            decompressed = NO_BYTES;
+        }
         room.giveBack(libraryBytes);
         libraryBytes = 0;
         if (offHeapBytes > 0) {
