@@ -109,7 +109,7 @@ final class MarkerDelivery {
         if (!done.isDone()) {
             write(marker)
                     .whenComplete((written, failure) ->
-                            context.executeShort(() -> answered(marker, attempt, failure)));
+                            context.executeShort(() -> onResponse(marker, attempt, failure)));
         }
     }
 
@@ -171,7 +171,7 @@ final class MarkerDelivery {
         return result;
     }
 
-    private void answered(MarkerCommand marker, int attempt, @Nullable Throwable failure) {
+    private void onResponse(MarkerCommand marker, int attempt, @Nullable Throwable failure) {
         if (failure == null || isOvertaken(failure)) {
             missing.remove(marker);
             if (missing.isEmpty()) {
@@ -195,7 +195,7 @@ final class MarkerDelivery {
      * there.
      */
     private static boolean isOvertaken(Throwable failure) {
-        return MlogException.causeOf(failure) instanceof MlogException refusal
-                && refusal.code() == ErrorCode.INVALID_PRODUCER_EPOCH;
+        return MlogException.causeOf(failure) instanceof MlogException rejection
+                && rejection.code() == ErrorCode.INVALID_PRODUCER_EPOCH;
     }
 }

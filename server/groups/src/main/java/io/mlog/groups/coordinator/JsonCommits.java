@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -51,7 +50,6 @@ final class JsonCommits {
     private final GroupAdmission admission;
     private final Deletions deletions;
     private final boolean offsetsExpire;
-    private final Executor ownThreads;
 
     JsonCommits(
             GroupCoordinator coordinator,
@@ -59,9 +57,7 @@ final class JsonCommits {
             GroupJournal journal,
             GroupAdmission admission,
             Deletions deletions,
-            boolean offsetsExpire,
-            Executor ownThreads) {
-        this.ownThreads = ownThreads;
+            boolean offsetsExpire) {
         this.offsetsExpire = offsetsExpire;
         this.deletions = deletions;
         this.admission = admission;
@@ -182,9 +178,7 @@ final class JsonCommits {
                             Set<String> hidden = admission.useOffsets(group);
                             return coordinator
                                     .fetchOffsets(caller, all, false)
-                                    .thenApplyAsync(
-                                            answer -> OffsetFetches.without(hidden, answer),
-                                            ownThreads);
+                                    .thenApply(answer -> OffsetFetches.without(hidden, answer));
                         })
                 .handle((answer, failure) -> {
                     Errors error =

@@ -144,8 +144,7 @@ public final class KafkaGroups implements GroupCoordination {
                         journal,
                         admission,
                         deletions,
-                        config.offsetsRetentionMinutes() != GroupsConfig.KEEP_OFFSETS,
-                        coordinator.ownThreads());
+                        config.offsetsRetentionMinutes() != GroupsConfig.KEEP_OFFSETS);
         heartbeats = new JsonHeartbeats(requests);
         descriptions = new JsonDescriptions(service, described, deletions, memory, journal);
     }

@@ -86,6 +86,7 @@ final class OffsetFetches {
                     .thenApply(answer -> byId ? answer.setTopics(withIds(answer)) : answer);
         }
 
+        /** A request for stable offsets waits for pending commits, and can be large. */
         private CompletableFuture<OffsetFetchResponseGroup> fetch(OffsetFetchRequestGroup group) {
             return coordinator
                     .fetchOffsets(caller, group, requireStable)

@@ -7,8 +7,13 @@ import io.mlog.services.runtime.WakeUps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,11 +25,19 @@ final class CommitHandOffsTest {
     private final GroupsBroker broker = GroupsBroker.leading();
     private final MemoryLog log = broker.logs.of(GROUP);
 
+    /** A commit that this thread appends shows that no other thread has the partition. */
     @BeforeEach
-    void awaitIdleCoordinator() {
+    void awaitIdlePartition() {
         eventually(
-                "the coordinator's threads have finished the load",
-                () -> Thread.currentThread().equals(completerOf(this::commit).getFirst().join()));
+                "the coordinator's threads have left the partition",
+                () -> {
+                    long end = log.endOffset();
+                    List<Thread> appenders = new CopyOnWriteArrayList<>();
+                    log.beforeNextAppend(() -> appenders.add(Thread.currentThread()));
+                    var _ = completerOf(this::commit);
+                    log.awaitAppend(end);
+                    return appenders.contains(Thread.currentThread());
+                });
     }
 
     @AfterEach
@@ -85,12 +98,16 @@ final class CommitHandOffsTest {
     void anOffsetFetchThatWaitedForACommitIsNotBuiltOnTheJournalsThread() {
         log.hold();
         var _ = completerOf(this::commit);
+        OffsetFetchRequestData stable = new OffsetFetchRequestData().setRequireStable(true);
+        stable.groups().add(new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(null));
         CompletableFuture<Thread> fetch =
-                broker.groups.committed(GROUP).thenApply(_ -> Thread.currentThread());
+                broker.ask(ApiKeys.OFFSET_FETCH, 8, stable, new OffsetFetchResponseData())
+                        .thenApply(_ -> Thread.currentThread());
         // The list is read after the fetch, and does not wait for the commit.
         broker.groups.list().join();
         assertThat(fetch).isNotDone();
 
+        awaitIdlePartition();
         WakeUps.after(log::commitAll);
 
         eventually("the offsets are fetched", fetch::isDone);
