@@ -30,16 +30,19 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Makes each line of stdin a record. Reads as fast as records are acknowledged, since {@link
- * ProducerClient#send} blocks when its buffer is full. At the end of the input it flushes and ends;
- * after the first failed record it stops reading and ends with 1. ^C flushes the records read so
- * far and ends with 0 when all were acknowledged.
+ * Makes each line of stdin a record. Reads as fast as records are acknowledged; see {@link
+ * ReadAhead}. At the end of the input it flushes and ends; after the first failed record it stops
+ * reading and ends with 1. ^C flushes the records read so far and ends with 0 when all were
+ * acknowledged.
  */
 abstract class AbstractProduceCommand implements Callable<Integer> {
     /** After ^C: records that are on their way are waited for while acknowledgements come. */
     private static final long LAST_ANSWER_MS = 1000;
 
     private static final Duration LIMIT_AT_INTERRUPT = Duration.ofSeconds(10);
+
+    /** Lets piped lines fill a batch, which the client would otherwise send after a few of them. */
+    private static final Duration LINGER = Duration.ofMillis(5);
 
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
@@ -74,6 +77,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     @Mixin private RecordSchemaOptions schemas = new RecordSchemaOptions();
 
     private final String name;
+    private final ReadAhead readAhead = new ReadAhead();
 
     /**
      * @param name of the command in error messages
@@ -126,6 +130,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
                 ProducerConfig.builder()
                         .connection(connect.connection())
                         .acks(acks)
+                        .linger(LINGER)
                         .notices(sentence -> {
                             err.println(Printable.of(sentence));
                             err.flush();
@@ -219,17 +224,22 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             long number) {
         OptionalInt chosen =
                 partition.isPresent() ? OptionalInt.of(partition.get()) : line.partition();
+        int sizeBytes = line.record().sizeBytes();
         progress.sent();
         try {
             (chosen.isPresent()
                             ? producer.send(
                                     new TopicPartition(topicName, chosen.getAsInt()), line.record())
                             : producer.send(topicName, line.record()))
-                    .whenComplete((where, error) -> progress.settled(number, where, error));
+                    .whenComplete((where, error) -> {
+                        progress.settled(number, where, error);
+                        readAhead.settled(sizeBytes, where);
+                    });
         } catch (RuntimeException e) {
             progress.notSent();
             throw e;
         }
+        readAhead.sent(sizeBytes);
     }
 
     private void warnOfCr(SendProgress progress, long number, @Nullable Bytes text) {

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -54,6 +55,21 @@ final class LineReaderTest {
         // Read only now, so that a block that was written again would show.
         assertThat(slices.stream().map(Bytes::utf8)).isEqualTo(written);
         assertThat(reader.lines()).isEqualTo(500);
+    }
+
+    @Test
+    void noOtherByteEndsALineAtAnyPositionInAWord() throws IOException {
+        for (int value = 0; value < 256; value++) {
+            for (int length = 0; length < 10 && value != '\n'; length++) {
+                byte[] text = new byte[40];
+                Arrays.fill(text, (byte) value);
+                text[length] = '\n';
+                LineReader reader = new LineReader(new ByteArrayInputStream(text), 100, false);
+
+                assertThat(reader.next()).contains(Bytes.of(text, 0, length));
+                assertThat(reader.next()).contains(Bytes.of(text, length + 1, 39 - length));
+            }
+        }
     }
 
     @Test
