@@ -15,6 +15,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.KeyHash;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.BatchedRecords;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.InitProducer;
@@ -73,6 +74,20 @@ class ProducerClientTest {
         }
         assertThat(logs.values(T0)).isEqualTo(numbers(5_000));
         assertThat(broker.received(ProduceBatch.Request.class)).hasSizeLessThan(2_500);
+    }
+
+    @Test
+    void recordsAreSentAsABatchUntilTheBrokerIsRolledBack() {
+        try (ProducerClient producer = producer(config -> config)) {
+            producer.send("t", NewRecord.of("before")).join();
+            broker.rollBack();
+            producer.send("t", NewRecord.of("after")).join();
+        }
+
+        assertThat(logs.values(T0)).containsExactly("before", "after");
+        List<ProduceBatch.Request> requests = broker.received(ProduceBatch.Request.class);
+        assertThat(requests.getFirst().records()).isInstanceOf(BatchedRecords.class);
+        assertThat(requests.getLast().records()).isNotInstanceOf(BatchedRecords.class);
     }
 
     @Test
