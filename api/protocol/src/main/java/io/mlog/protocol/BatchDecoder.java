@@ -7,6 +7,7 @@ import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,40 @@ public final class BatchDecoder {
                 response.highWatermark(),
                 response.logStartOffset(),
                 response.topicId());
+    }
+
+    /**
+     * Replaces the acquired offsets of the JSON object by the records of the frame's batches.
+     *
+     * @throws MlogException CORRUPT_MESSAGE if they differ
+     */
+    static RpcResponse withRecords(ShareFetch.Response response, ByteBuffer batches) {
+        List<FetchedRecord> records = new ArrayList<>();
+        addRecords(batches, records);
+        Iterator<FetchedRecord> rest = records.iterator();
+        List<ShareFetch.Partition> partitions = new ArrayList<>();
+        for (ShareFetch.Partition each : response.partitions()) {
+            List<ShareFetch.Acquired> acquired = new ArrayList<>(each.records().size());
+            for (ShareFetch.Acquired listed : each.records()) {
+                FetchedRecord record = rest.hasNext() ? rest.next() : null;
+                if (record == null || record.offset() != listed.record().offset()) {
+                    throw new MlogException(
+                            ErrorCode.CORRUPT_MESSAGE,
+                            "the batches of the frame lack the acquired offset "
+                                    + listed.record().offset());
+                }
+                acquired.add(
+                        new ShareFetch.Acquired(record, listed.deliveryCount(), listed.omitted()));
+            }
+            partitions.add(
+                    new ShareFetch.Partition(
+                            each.topic(),
+                            each.partition(),
+                            each.topicId(),
+                            acquired,
+                            each.error()));
+        }
+        return new ShareFetch.Response(partitions, response.lockDurationMs());
     }
 
     /**

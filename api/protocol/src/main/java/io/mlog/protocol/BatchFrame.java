@@ -8,8 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a payload that may carry record batches after its JSON object. Only a ProduceBatch
- * request and a FetchBatch response carry them, and only after {@link ClientCodec} has negotiated
- * it. The format is not part of the documented interface.
+ * request and the responses to FetchBatch and ShareFetch carry them, and only after {@link
+ * ClientCodec} has negotiated it. The format is not part of the documented interface.
+ *
+ * <p>For FetchBatch, the records of the batches precede the entries of the JSON object. For
+ * ShareFetch, the JSON object lists the acquired offsets, and the batches have their records in the
+ * same order.
  *
  * <pre>
  * byte 0      0x01, which begins no JSON text

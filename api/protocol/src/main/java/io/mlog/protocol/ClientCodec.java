@@ -40,7 +40,9 @@ public final class ClientCodec {
         try (JsonGenerator generator = Json.FACTORY.createGenerator(out)) {
             JsonWriter fields = Json.begin(generator, OptionalLong.of(id), request);
             // The broker keeps no state, so each fetch repeats the offer.
-            if (!confirmed || request instanceof FetchBatch.Request) {
+            if (!confirmed
+                    || request instanceof FetchBatch.Request
+                    || request instanceof ShareFetch.Request) {
                 fields.bool(BatchFrame.OFFER_FIELD, true);
             }
             fields.endObject();

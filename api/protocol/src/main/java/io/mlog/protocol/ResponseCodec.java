@@ -72,6 +72,9 @@ public final class ResponseCodec {
         if (response instanceof FetchBatch.Response fetched && batches.hasRemaining()) {
             return BatchDecoder.withRecords(fetched, batches);
         }
+        if (response instanceof ShareFetch.Response acquired) {
+            return BatchDecoder.withRecords(acquired, batches);
+        }
         throw in.refuse("the " + response.type() + " has an invalid batch frame");
     }
 
@@ -98,7 +101,7 @@ public final class ResponseCodec {
      * response.
      *
      * @param batchFrames whether the request has offered {@link BatchFrame}s
-     * @param batches on the heap; their records precede the entries of a FetchBatch response
+     * @param batches on the heap; see {@link BatchFrame}
      * @param throttleMs computes the pause from the size of the response in bytes
      */
     public static void encode(

@@ -157,7 +157,7 @@ final class Call {
         answer(response, List.of());
     }
 
-    /** Responds with record batches, whose records precede the entries of the response. */
+    /** Responds with a batch frame, unless there are no batches. */
     void answer(RpcResponse response, List<ByteBuffer> batches) {
         if (failIfDenied(response)) {
             return;

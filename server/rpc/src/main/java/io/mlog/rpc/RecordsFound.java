@@ -2,7 +2,6 @@ package io.mlog.rpc;
 
 import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.BatchEncoder;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.records.AbortedBatches;
 import io.mlog.records.AbortedTransaction;
@@ -42,21 +41,6 @@ public record RecordsFound(
 
     /** A response with more than this is encoded outside the heap. */
     private static final int SMALL_BYTES = 8 << 10;
-
-    /** Larger entries are streamed as JSON, because a batch would be a second copy on the heap. */
-    private static final int MAX_REBUILT_BYTES = 8 << 20;
-
-    /** The most bytes that a record or a header needs in a batch, beyond its content. */
-    private static final int FRAMING_BYTES = 36;
-
-    /**
-     * A header takes two bytes in a batch, but about 100 on the heap of the client, which may be
-     * this broker. Records with denser headers than this are sent as JSON, whose size shows the
-     * cost.
-     */
-    private static final int MIN_BYTES_PER_HEADER = 16;
-
-    private static final int FREE_HEADERS = 1000;
 
     boolean isLarge() {
         long bytes = sizeBytes;
@@ -175,33 +159,16 @@ public record RecordsFound(
             return !full && count < wanted.maxCount && bytes < wanted.maxBytes;
         }
 
+        /** The entries are of compressed or partly wanted batches. */
         RecordsFound found() {
-            if (asBatches && !entries.isEmpty() && hasFewHeaders(headers, bytes)) {
-                rebuild();
-            }
-            return new RecordsFound(batches, entries, count, bytes, nextOffset);
-        }
-
-        /** Replaces the entries, which are of compressed or partly wanted batches, by one batch. */
-        private void rebuild() {
-            long batchBytes = BatchHeader.SIZE;
-            for (FetchedRecord entry : entries) {
-                batchBytes +=
-                        FetchedRecords.sizeBytes(entry)
-                                + (long) FRAMING_BYTES * (1 + entry.headers().size());
-            }
-            if (batchBytes <= MAX_REBUILT_BYTES) {
-                room.take(batchBytes);
-                BatchEncoder.fetched(entries, (int) batchBytes)
+            if (asBatches && !entries.isEmpty()) {
+                RebuiltBatch.of(entries, room)
                         .ifPresent(batch -> {
                             batches.add(batch);
                             entries.clear();
                         });
             }
-        }
-
-        private static boolean hasFewHeaders(long headers, long bytes) {
-            return headers <= FREE_HEADERS + bytes / MIN_BYTES_PER_HEADER;
+            return new RecordsFound(batches, entries, count, bytes, nextOffset);
         }
 
         /** Adds the batch as it is stored, if it is valid and the client wants all its records. */
@@ -223,7 +190,7 @@ public record RecordsFound(
             } catch (MlogException invalid) {
                 return false; // The caller returns the records before the invalid one.
             }
-            if (!hasFewHeaders(allHeaders, bytes + batchBytes)) {
+            if (!RebuiltBatch.hasFewHeaders(allHeaders, bytes + batchBytes)) {
                 return false;
             }
             batches.add(buffer.slice(at, batchBytes));
@@ -266,7 +233,6 @@ public record RecordsFound(
             room.take(RECORD_BYTES);
             entries.add(entry);
             count++;
-            headers += entry.headers().size();
             bytes += size;
             nextOffset = record.offset() + 1;
             return true;

@@ -6,6 +6,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.ShareFetch;
 import io.mlog.records.BatchIterator;
@@ -19,6 +20,7 @@ import io.mlog.services.shares.ShareFetchCommand;
 import io.mlog.services.shares.ShareService;
 import io.mlog.services.topics.TopicService;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -175,6 +177,9 @@ final class ShareFetchCall {
             // Even a few records are views that keep their whole batches on the heap.
             answer(
                     all,
+                    call.acceptsBatches() && space.usedBytes() > SMALL_BYTES
+                            ? batches(all, room)
+                            : List.of(),
                     space.usedBytes() > SMALL_BYTES
                             || storedBytes(acquired) > BatchIterator.PIECE_BYTES);
             acquired.forEach(each -> each.records().release());
@@ -220,7 +225,27 @@ final class ShareFetchCall {
         return Optional.of(new Extracted(acquired.partition(), slice, Optional.ofNullable(error)));
     }
 
-    private void answer(List<Extracted> all, boolean large) {
+    /** A batch for each partition that has records, or none if any of them needs JSON. */
+    private static List<ByteBuffer> batches(List<Extracted> all, WorkMemory room) {
+        List<ByteBuffer> batches = new ArrayList<>();
+        for (Extracted each : all) {
+            if (!each.slice.records().isEmpty()) {
+                Optional<ByteBuffer> batch =
+                        RebuiltBatch.of(
+                                each.slice.records().stream()
+                                        .map(ShareFetch.Acquired::record)
+                                        .toList(),
+                                room);
+                if (batch.isEmpty()) {
+                    return List.of();
+                }
+                batches.add(batch.get());
+            }
+        }
+        return List.copyOf(batches);
+    }
+
+    private void answer(List<Extracted> all, List<ByteBuffer> batches, boolean large) {
         List<ShareFetch.Partition> partitions = new ArrayList<>();
         boolean skipped = false;
         for (Extracted each : all) {
@@ -228,7 +253,7 @@ final class ShareFetchCall {
             acknowledge(each.partition, rest);
             skipped |= !rest.isEmpty();
             if (!each.slice.records().isEmpty() || each.error.isPresent()) {
-                partitions.add(result(each));
+                partitions.add(result(each, !batches.isEmpty()));
             }
         }
         ShareFetch.Response response =
@@ -238,20 +263,31 @@ final class ShareFetchCall {
                 && (remainingWaitMs() > 0 || System.nanoTime() - startedNanos < SKIP_NANOS)) {
             call.executeLater(this::acquire);
         } else if (large) {
-            call.answerLarge(response);
+            call.answerLarge(response, batches);
         } else {
-            call.answer(response);
+            call.answer(response, batches);
         }
     }
 
-    private ShareFetch.Partition result(Extracted extracted) {
+    private ShareFetch.Partition result(Extracted extracted, boolean inBatch) {
         String topic = extracted.partition.topic();
         return new ShareFetch.Partition(
                 topic,
                 extracted.partition.partition(),
                 context.topics.metadata().topic(topic).map(TopicImage::id).orElse(TopicId.ZERO),
-                extracted.slice.records(),
+                inBatch
+                        ? extracted.slice.records().stream()
+                                .map(ShareFetchCall::withoutContent)
+                                .toList()
+                        : extracted.slice.records(),
                 extracted.error);
+    }
+
+    private static ShareFetch.Acquired withoutContent(ShareFetch.Acquired acquired) {
+        return new ShareFetch.Acquired(
+                new FetchedRecord(acquired.record().offset(), -1, null, null, List.of()),
+                acquired.deliveryCount(),
+                acquired.omitted());
     }
 
     private void giveBack(List<AcquiredRecords> acquired) {

@@ -11,6 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.ShareAcknowledge;
@@ -60,6 +61,28 @@ class ShareRequestsTest {
         assertThat(partition().topicId()).isEqualTo(topicId);
         assertThat(rpc.acknowledged).isEmpty();
         assertThat(rpc.workerTasks).isZero();
+    }
+
+    @Test
+    void manyRecordsOfSeveralPartitionsAreSentAsBatches() throws IOException {
+        fetch(OptionalInt.empty());
+        AcquiredRecords other = acquired(List.of(new Range(0, 8, 2)), batch(0, 9, Codec.GZIP));
+        rpc.acquire(
+                acquired(List.of(new Range(1, 1, 3), new Range(4, 5, 1)), batch(0, 9, Codec.NONE)),
+                new AcquiredRecords(
+                        new TopicPartition("jobs", 1),
+                        ErrorCode.NONE,
+                        null,
+                        other.records(),
+                        other.ranges()));
+
+        assertThat(returned()).containsExactly("1#3", "4#1", "5#1");
+        assertThat(((ShareFetch.Response) rpc.responses.getFirst()).partitions())
+                .flatMap(ShareFetch.Partition::records)
+                .hasSize(12)
+                .allMatch(each -> each.record().timestampMs() == 1)
+                .allMatch(each -> Bytes.of(new byte[1000]).equals(each.record().value()));
+        assertThat(rpc.lastPayloadBytes).isBetween(12_000, 13_500);
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.mlog.fixtures.Unused;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import io.mlog.protocol.RequestCodec;
+import io.mlog.protocol.ClientCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
@@ -42,6 +42,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
     CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
     long startOffset;
     int workerTasks;
+    int lastPayloadBytes;
     boolean workersFull;
     boolean cancelled;
 
@@ -67,7 +68,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
                         Unused.workers(),
                         Unused.service(KeptData.class));
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
-        RequestCodec.encode(1, request, payload);
+        new ClientCodec().encode(1, request, payload);
         new JsonRpc(
                         services,
                         Unused.service(LinkService.class),
@@ -158,6 +159,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
 
     @Override
     void received(byte[] payload) {
+        lastPayloadBytes = payload.length;
         responses.add(ResponseCodec.decode(payload).response());
     }
 }
