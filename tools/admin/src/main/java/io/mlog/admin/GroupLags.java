@@ -1,6 +1,7 @@
 package io.mlog.admin;
 
 import io.mlog.admin.why.GroupLag;
+import io.mlog.admin.why.PartitionLags;
 import io.mlog.admin.why.ShareProgress;
 import io.mlog.client.Chunks;
 import io.mlog.client.ClusterCaller;
@@ -24,6 +25,7 @@ import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.PartitionOffset;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +37,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -240,20 +244,20 @@ final class GroupLags {
                         .run(groups.stream().filter(ShareProgress::appliesTo).toList());
         Map<String, Integer> counts = partitionCounts(groups.stream().flatMap(GroupLags::topics));
         long askedMs = System.currentTimeMillis();
+        List<PartitionOffset> starts = uncommitted(groups, counts);
         Map<PartitionOffset, DescribeLag.Lag> known =
                 lagsAt(
-                        Stream.concat(
-                                groups.stream()
-                                        .flatMap(group ->
-                                                Stream.concat(
-                                                        offsets(group),
-                                                        uncommitted(group, counts))),
-                                shares.stream().flatMap(share -> share.offsets(askedMs))));
+                        Stream.of(
+                                        groups.stream().flatMap(GroupLags::offsets),
+                                        starts.stream(),
+                                        shares.stream().flatMap(share -> share.offsets(askedMs)))
+                                .flatMap(Function.identity()));
+        Map<String, Map<TopicPartition, DescribeLag.Lag>> shared = withoutCommit(starts, known);
         long nowMs = System.currentTimeMillis();
         return Stream.concat(
                         groups.stream()
                                 .filter(group -> !ShareProgress.appliesTo(group))
-                                .map(group -> lag(group, uncommitted(group, counts), known, nowMs)),
+                                .map(group -> lag(group, shared, known, nowMs)),
                         shares.stream().map(share -> share.complete(known, nowMs)))
                 .toList();
     }
@@ -297,16 +301,24 @@ final class GroupLags {
                         .distinct();
     }
 
-    /** The first offset of each partition of the group's topics that has no commit. */
-    private static Stream<PartitionOffset> uncommitted(
-            DescribeGroup.Response group, Map<String, Integer> counts) {
-        Set<TopicPartition> committed =
-                group.offsets().stream()
-                        .map(DescribeGroup.Offset::partition)
-                        .collect(Collectors.toSet());
-        return topics(group)
+    /** The first offset of each partition in which a group of its topic has no commit. */
+    private static List<PartitionOffset> uncommitted(
+            Collection<DescribeGroup.Response> groups, Map<String, Integer> counts) {
+        Map<String, Integer> readers = new HashMap<>();
+        Map<TopicPartition, Integer> commits = new HashMap<>();
+        for (DescribeGroup.Response group : groups) {
+            List<String> topics = topics(group).toList();
+            topics.forEach(topic -> readers.merge(topic, 1, Integer::sum));
+            if (!topics.isEmpty()) {
+                group.offsets().forEach(each -> commits.merge(each.partition(), 1, Integer::sum));
+            }
+        }
+        return readers.keySet().stream()
                 .flatMap(topic -> starts(topic, counts))
-                .filter(each -> !committed.contains(each.topicPartition()));
+                .filter(each ->
+                        commits.getOrDefault(each.topicPartition(), 0)
+                                < readers.getOrDefault(each.topic(), 0))
+                .toList();
     }
 
     static Stream<PartitionOffset> starts(String topic, Map<String, Integer> counts) {
@@ -314,32 +326,53 @@ final class GroupLags {
                 .mapToObj(partition -> new PartitionOffset(topic, partition, 0));
     }
 
+    /** By topic, the partitions that have records. Their lag is 0, because it is unknown. */
+    private static Map<String, Map<TopicPartition, DescribeLag.Lag>> withoutCommit(
+            List<PartitionOffset> starts, Map<PartitionOffset, DescribeLag.Lag> known) {
+        return starts.stream()
+                .map(known::get)
+                .filter(lag -> lag != null && lag.records() > 0)
+                .map(lag ->
+                        new DescribeLag.Lag(
+                                lag.at(),
+                                lag.start(),
+                                lag.end(),
+                                0,
+                                OptionalLong.empty(),
+                                false,
+                                lag.gaps(),
+                                lag.readOnly()))
+                .collect(Collectors.groupingBy(lag -> lag.at().topic(), byPartition()));
+    }
+
     private static GroupLag lag(
             DescribeGroup.Response group,
-            Stream<PartitionOffset> uncommitted,
+            Map<String, Map<TopicPartition, DescribeLag.Lag>> shared,
             Map<PartitionOffset, DescribeLag.Lag> known,
             long nowMs) {
-        Stream<DescribeLag.Lag> withoutCommit =
-                uncommitted
-                        .map(known::get)
-                        .filter(lag -> lag != null && lag.records() > 0)
-                        .map(lag ->
-                                new DescribeLag.Lag(
-                                        lag.at(),
-                                        lag.start(),
-                                        lag.end(),
-                                        0,
-                                        OptionalLong.empty(),
-                                        false,
-                                        lag.gaps(),
-                                        lag.readOnly()));
         return new GroupLag(
                 group,
-                Stream.concat(
-                                offsets(group).map(known::get).filter(Objects::nonNull),
-                                withoutCommit)
-                        .collect(Collectors.toMap(lag -> lag.at().topicPartition(), lag -> lag)),
+                new PartitionLags(
+                        offsets(group)
+                                .map(known::get)
+                                .filter(Objects::nonNull)
+                                .collect(byPartition()),
+                        offsets(group)
+                                .map(PartitionOffset::topicPartition)
+                                .collect(Collectors.toSet()),
+                        topics(group)
+                                .collect(
+                                        Collectors.toMap(
+                                                topic -> topic,
+                                                topic -> shared.getOrDefault(topic, Map.of())))),
                 nowMs);
+    }
+
+    private static Collector<DescribeLag.Lag, ?, Map<TopicPartition, DescribeLag.Lag>>
+            byPartition() {
+        return Collectors.collectingAndThen(
+                Collectors.toMap(lag -> lag.at().topicPartition(), lag -> lag),
+                Collections::unmodifiableMap);
     }
 
     private static Stream<PartitionOffset> offsets(DescribeGroup.Response group) {

@@ -7,7 +7,6 @@ import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.Diagnosis;
 import io.mlog.protocol.Finding;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +30,7 @@ public record GroupLag(
         long nowMs,
         Optional<ShareProgress> share) {
     public GroupLag {
-        lags = Collections.unmodifiableMap(new HashMap<>(lags));
+        lags = PartitionLags.of(lags);
     }
 
     /** Creates the lag of a group that is not a share group. */
@@ -40,9 +39,13 @@ public record GroupLag(
         this(group, lags, nowMs, Optional.empty());
     }
 
+    private Map<TopicPartition, DescribeLag.Lag> own() {
+        return PartitionLags.of(lags).own();
+    }
+
     /** The total lag in records. */
     public long records() {
-        return lags.values().stream().mapToLong(DescribeLag.Lag::records).sum();
+        return own().values().stream().mapToLong(DescribeLag.Lag::records).sum();
     }
 
     /**
@@ -64,7 +67,8 @@ public record GroupLag(
      * could not be read.
      */
     public boolean isPartial() {
-        return hasUnreadLag() || !uncommitted().isEmpty();
+        // Without an unread lag, every committed partition has an entry.
+        return hasUnreadLag() || (share.isEmpty() && lags.size() > group.offsets().size());
     }
 
     /** Whether the lag of some partitions could not be read. */
@@ -80,7 +84,7 @@ public record GroupLag(
 
     /** The age of the oldest record that the group will read next; 0 if there is no lag. */
     public long waitingMs() {
-        return lags.keySet().stream().mapToLong(this::waitingMs).max().orElse(0);
+        return own().keySet().stream().mapToLong(this::waitingMs).max().orElse(0);
     }
 
     /**
@@ -98,7 +102,11 @@ public record GroupLag(
         Map<TopicPartition, Long> ends = new HashMap<>();
         Map<TopicPartition, List<OffsetGap>> gaps = new HashMap<>();
         Set<TopicPartition> drained = new HashSet<>();
-        lags.forEach((partition, lag) -> {
+        Map<TopicPartition, DescribeLag.Lag> shown = new HashMap<>(own());
+        group.members().stream()
+                .flatMap(member -> member.assigned().stream())
+                .forEach(partition -> shown.computeIfAbsent(partition, lags::get));
+        shown.forEach((partition, lag) -> {
             ends.put(partition, lag.end());
             gaps.put(partition, lag.gaps());
             if (lag.records() == 0 && lag.at().offset() < lag.end()) {
