@@ -48,7 +48,7 @@ public final class FeatureTable {
         WorkFolder data = WorkFolder.in(Path.of(options.text("--data")).toAbsolutePath());
         Path checkout = Path.of(options.text("--checkout")).toAbsolutePath();
         System.out.println(
-                "| Scenario | Operation | Interface | Small: time; client's CPU; broker's CPU, ms | Large | Growth of the time |");
+                "| Scenario | Operation | Interface | Small: time; client's CPU; broker's CPU, ms | Large | Growth of the time; of the CPU time |");
         System.out.println("|---|---|---|---|---|---|");
         boolean failed = false;
         for (Scenario scenario : Scenarios.ALL) {
@@ -109,7 +109,8 @@ public final class FeatureTable {
             List<Optional<Run.Cost>> small,
             List<Optional<Run.Cost>> large) {
         for (int i = 0; i < steps.size(); i++) {
-            double growth = ms(large.get(i)) / ms(small.get(i));
+            Optional<Run.Cost> base = small.get(i);
+            Optional<String> growth = large.get(i).flatMap(cost -> base.map(cost::growthText));
             System.out.printf(
                     "| %s | %s | %s | %s | %s | %s |%n",
                     i == 0 ? title : "",
@@ -117,11 +118,7 @@ public final class FeatureTable {
                     steps.get(i).client(),
                     small.get(i).map(Run.Cost::text).orElse("failed"),
                     large.get(i).map(Run.Cost::text).orElse("failed"),
-                    Double.isNaN(growth) ? "" : String.format(Locale.ROOT, "%.1f", growth));
+                    growth.orElse(""));
         }
-    }
-
-    private static double ms(Optional<Run.Cost> cost) {
-        return cost.map(Run.Cost::ms).orElse(Double.NaN);
     }
 }

@@ -30,6 +30,16 @@ final class Run implements AutoCloseable {
 
     /** The client is this process together with the commands that it runs. */
     record Cost(double ms, double clientCpuMs, double brokerCpuMs) {
+        /** CPU time is counted in ticks of 10 ms, so a cost counts as at least one. */
+        String growthText(Cost small) {
+            double smallCpuMs = Math.max(10, small.clientCpuMs + small.brokerCpuMs);
+            return String.format(
+                    Locale.ROOT,
+                    "%.1f; %.1f",
+                    ms / small.ms,
+                    (clientCpuMs + brokerCpuMs) / smallCpuMs);
+        }
+
         String text() {
             return String.format(Locale.ROOT, "%,.0f; %,.0f; %,.0f", ms, clientCpuMs, brokerCpuMs);
         }
