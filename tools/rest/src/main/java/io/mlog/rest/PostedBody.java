@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import io.mlog.services.text.ByteSearch;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;

@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import io.mlog.services.text.ByteSearch;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.mlog.model.ErrorCode;
