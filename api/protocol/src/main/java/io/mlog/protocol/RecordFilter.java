@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import io.mlog.model.MlogException;
+import io.mlog.model.ErrorCode;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -165,9 +167,11 @@ public record RecordFilter(
 
     static void checkText(String name, Optional<String> text) {
         int length = text.map(String::length).orElse(1);
-        Range.check(
-                length >= 1 && length <= MAX_CHARS,
-                "'%s' has %s characters, but must have between 1 and %s"
-                        .formatted(name, length, MAX_CHARS));
+        if (length < 1 || length > MAX_CHARS) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "'%s' has %s characters, but must have between 1 and %s"
+                            .formatted(name, length, MAX_CHARS));
+        }
     }
 }

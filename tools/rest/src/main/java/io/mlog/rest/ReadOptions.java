@@ -83,9 +83,9 @@ record ReadOptions(
         if (text.matches("\\d+")) {
             return new From.Offset(Query.number("from", text, 0, Long.MAX_VALUE));
         }
-        return Times.parse(text, now)
-                .<From>map(From.Time::new)
-                .or(() -> Cursor.parse(text).map(From.At::new))
+        return Cursor.parse(text)
+                .<From>map(From.At::new)
+                .or(() -> Times.parse(text, now).map(From.Time::new))
                 .orElseThrow(() ->
                         Query.invalid(
                                 "from",

@@ -29,6 +29,8 @@ final class HostNames {
                     "x-forwarded-host",
                     "x-forwarded-proto",
                     "x-real-ip");
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
+    private static final Pattern FINAL_DOT = Pattern.compile("\\.$");
     private static final Pattern LOOPBACK =
             Pattern.compile("127(\\.\\d+){3}|\\[::1]|.+\\.localhost");
 
@@ -85,7 +87,7 @@ final class HostNames {
     }
 
     private static String nameOf(String hostAndPort) {
-        return normal(hostAndPort.replaceFirst(":\\d*$", ""));
+        return normal(PORT.matcher(hostAndPort).replaceFirst(""));
     }
 
     /** Whether a header Host names this broker, with whatever port. */
@@ -121,9 +123,9 @@ final class HostNames {
     }
 
     boolean isFromForeignPage(RequestHead head) {
-        return !isFromOwnPage(head)
-                && (head.headers().contains("origin")
-                        || !head.headers().get("sec-fetch-site", "none").equals("none"));
+        return (head.headers().contains("origin")
+                        || !head.headers().get("sec-fetch-site", "none").equals("none"))
+                && !isFromOwnPage(head);
     }
 
     /** The one of {@code http-urls} that the request names, or else the first. */
@@ -149,6 +151,6 @@ final class HostNames {
     }
 
     private static String normal(String name) {
-        return name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        return FINAL_DOT.matcher(name.toLowerCase(Locale.ROOT)).replaceFirst("");
     }
 }
