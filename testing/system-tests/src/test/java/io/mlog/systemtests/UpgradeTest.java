@@ -2,9 +2,16 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.ConsumerClient;
+import io.mlog.client.ConsumerConfig;
+import io.mlog.client.ProducerClient;
+import io.mlog.client.ProducerConfig;
 import io.mlog.core.metadata.codec.ImageHashes;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.Await;
+import io.mlog.model.Acks;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -21,6 +28,7 @@ import io.mlog.systemtests.memory.AbandonedGroups;
 import io.mlog.systemtests.memory.CommitLoad;
 import io.mlog.systemtests.restore.BackupStore;
 import io.mlog.systemtests.tiering.Repeated;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -36,6 +44,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +129,63 @@ class UpgradeTest {
                         .filteredOn(group -> group.groupId().startsWith("abandoned-"))
                         .hasSize(groups.accepted());
             }
+        }
+    }
+
+    /** Only the new client and the new broker together exchange batch frames. */
+    @Test
+    void theClientsOfBothReleasesWorkWithTheBrokersOfBoth() throws Exception {
+        EarlierBuild released = EarlierBuild.of(PREVIOUS_RELEASE);
+        Path lines = Files.writeString(folder.resolve("lines"), "a line\n".repeat(30_000));
+        try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"));
+                ProducerClient unacknowledged =
+                        ProducerClient.connect(
+                                ProducerConfig.builder()
+                                        .addresses(broker.address())
+                                        .acks(Acks.NONE)
+                                        .build())) {
+            broker.program(released.bin("server")).start();
+            exchangeLines(Launch.bin("mlog"), broker, "new-client", lines);
+            assertThat(broker.stop()).isZero();
+
+            broker.ownProgram();
+            broker.start("--max-metadata-version=" + PREVIOUS_METADATA_VERSION);
+            exchangeLines(Launch.of(released.bin("mlog").toString()), broker, "old-client", lines);
+            sendAndAwait(unacknowledged, broker, "upgraded");
+            sendAndAwait(unacknowledged, broker, "in a batch frame");
+            assertThat(broker.stop()).isZero();
+
+            broker.program(released.bin("server")).start();
+            sendAndAwait(unacknowledged, broker, "rolled back");
+        }
+    }
+
+    private static void exchangeLines(Launch mlog, BrokerProcess broker, String topic, Path lines)
+            throws Exception {
+        Commands.runProcess(LIMIT, mlog.with("produce", topic, "-b", broker.address()).from(lines))
+                .ok();
+        Launch consume = mlog.with("consume", topic, "--until-end", "-b", broker.address());
+        assertThat(Commands.runProcess(LIMIT, consume).ok().out())
+                .isEqualTo(Files.readString(lines));
+    }
+
+    /** With acks NONE, nothing would repeat a frame that the broker cannot read. */
+    private static void sendAndAwait(ProducerClient producer, BrokerProcess broker, String value)
+            throws Exception {
+        Await.until(LIMIT, "the broker is ready", () -> broker.http("/ready").statusCode() == 200);
+        producer.send("unacknowledged", NewRecord.of(value)).get();
+        ConsumerConfig config =
+                ConsumerConfig.builder()
+                        .addresses(broker.address())
+                        .topic("unacknowledged")
+                        .build();
+        try (ConsumerClient consumer = ConsumerClient.connect(config)) {
+            Await.until(
+                    LIMIT,
+                    "the record '" + value + "'",
+                    () ->
+                            consumer.poll(Duration.ofMillis(100)).stream()
+                                    .anyMatch(record -> Bytes.utf8(value).equals(record.value())));
         }
     }
 
