@@ -138,9 +138,27 @@ final class UpgradeApplications implements AutoCloseable {
                                 && countCoordinators() == TRANSACTIONAL_IDS.size());
         for (int node = 1; node <= cluster.size(); node++) {
             exchangeRecords();
+            filterOverHttp(cluster.node(node));
             registerSchema(cluster.node(node));
         }
         assertOffsetsAreStored();
+    }
+
+    /** The leaders apply the filter, whichever release they run. */
+    private void filterOverHttp(BrokerProcess broker) {
+        String value = "\"value\":\"" + rounds + "\"";
+        Await.until(
+                LIMIT,
+                "the payments of round %d over HTTP at %s".formatted(rounds, broker.address()),
+                () -> {
+                    List<String> lines =
+                            broker.http("/v1/topics/payments/records?contains=" + rounds)
+                                    .body()
+                                    .lines()
+                                    .toList();
+                    return lines.size() == PARTITIONS
+                            && lines.stream().allMatch(line -> line.contains(value));
+                });
     }
 
     private long countCoordinators() throws Exception {
