@@ -1,10 +1,9 @@
 package io.mlog.cli.records;
 
 import io.mlog.protocol.Bytes;
+import io.mlog.services.text.ByteSearch;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class LineReader {
     private static final int BLOCK_BYTES = 256 << 10;
 
-    /** The lowest bit of each byte. */
-    private static final long LOW_BITS = 0x0101010101010101L;
-
     private final InputStream in;
     private final int longestBytes;
     private final boolean crlf;
     private byte[] block = new byte[BLOCK_BYTES];
-    private ByteBuffer words = wordsOf(block);
     private int lineStart;
     private int searched;
     private int filled;
@@ -92,26 +87,15 @@ final class LineReader {
 
     private int findLineEnd() {
         byte[] bytes = block;
-        for (int i = objects == null ? skipWordsWithoutLineEnd() : searched; i < filled; i++) {
-            if (objects == null ? bytes[i] == '\n' : objects.endsAt(bytes[i])) {
+        int from = objects == null ? ByteSearch.indexOf(bytes, searched, filled, '\n') : searched;
+        for (int i = from; i < filled; i++) {
+            if (objects == null || objects.endsAt(bytes[i])) {
                 searched = i + 1;
                 return i;
             }
         }
         searched = filled;
         return -1;
-    }
-
-    /** Tests eight bytes at once. Returns the index from which single bytes must be tested. */
-    private int skipWordsWithoutLineEnd() {
-        int at = searched;
-        for (; at <= filled - Long.BYTES; at += Long.BYTES) {
-            long differences = words.getLong(at) ^ (LOW_BITS * '\n');
-            if (((differences - LOW_BITS) & ~differences & (LOW_BITS << 7)) != 0) {
-                break;
-            }
-        }
-        return at;
     }
 
     private Optional<Bytes> rest() {
@@ -147,17 +131,12 @@ final class LineReader {
         return true;
     }
 
-    private static ByteBuffer wordsOf(byte[] block) {
-        return ByteBuffer.wrap(block).order(ByteOrder.nativeOrder());
-    }
-
     /** The old block stays in memory as long as lines refer to it. */
     private void moveToNewBlock(int pending) {
         block =
                 Arrays.copyOf(
                         Arrays.copyOfRange(block, lineStart, filled),
                         Math.max(BLOCK_BYTES, 2 * pending));
-        words = wordsOf(block);
         lineStart = 0;
         searched = pending;
         filled = pending;
