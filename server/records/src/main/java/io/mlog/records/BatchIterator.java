@@ -70,7 +70,7 @@ public final class BatchIterator {
         if (size < BatchHeader.SIZE || size > left) {
             throw new MlogException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "a record batch in the log has an invalid size of %d bytes; expected %d to %d"
+                    "a record batch in the log has an invalid size of %s bytes; expected %s to %s"
                             .formatted(size, BatchHeader.SIZE, left));
         }
         return (int) size;
@@ -87,7 +87,7 @@ public final class BatchIterator {
         if (bytes > left) {
             throw new MlogException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "the log ends %d bytes into a record batch that needs %d"
+                    "the log ends %s bytes into a record batch that needs %s"
                             .formatted(left, bytes));
         }
         ByteBuffer next = memory.apply(Math.min(left, Math.max(bytes, PIECE_BYTES)));
@@ -96,7 +96,7 @@ public final class BatchIterator {
         piece = next;
         pieceStart = batchStart;
         if (piece.limit() < bytes) {
-            throw new IOException("read %d of %d expected bytes".formatted(piece.limit(), bytes));
+            throw new IOException("read %s of %s expected bytes".formatted(piece.limit(), bytes));
         }
     }
 }

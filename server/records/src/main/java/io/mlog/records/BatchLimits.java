@@ -24,7 +24,7 @@ public record BatchLimits(
                         && maxFutureMs >= 0;
         if (!possible) {
             throw new IllegalArgumentException(
-                    "invalid limits: batch size %d bytes, batch count %d, record size %d bytes, timestamps %d ms in the past and %d ms in the future"
+                    "invalid limits: batch size %s bytes, batch count %s, record size %s bytes, timestamps %s ms in the past and %s ms in the future"
                             .formatted(
                                     maxBatchBytes,
                                     maxBatches,

@@ -50,7 +50,7 @@ public record CopiedRun(int end, String problem) {
             if (base != offset || own < epoch || own > askedEpoch || lastDelta < 0) {
                 return new CopiedRun(
                         at,
-                        "the batch has base offset %d, last offset delta %d and leader epoch %d; expected offset %d and a leader epoch from %d to %d"
+                        "the batch has base offset %s, last offset delta %s and leader epoch %s; expected offset %s and a leader epoch from %s to %s"
                                 .formatted(base, lastDelta, own, offset, epoch, askedEpoch));
             }
             offset = base + lastDelta + 1;

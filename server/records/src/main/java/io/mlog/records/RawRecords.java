@@ -111,7 +111,7 @@ public final class RawRecords implements AutoCloseable {
         int delta = bytes.nextInt();
         if (delta <= offsetDelta || delta > lastOffsetDelta) {
             throw new RecordFormatException(
-                    "its offset delta %d must be greater than the previous one (%d) and at most the batch's last offset delta (%d)"
+                    "its offset delta %s must be greater than the previous one (%s) and at most the batch's last offset delta (%s)"
                             .formatted(delta, offsetDelta, lastOffsetDelta));
         }
         offsetDelta = delta;
@@ -161,7 +161,7 @@ public final class RawRecords implements AutoCloseable {
             int length = bytes.nextInt();
             if (length > restBytes()) {
                 throw new RecordFormatException(
-                        "its %s has length %d, with only %s remaining"
+                        "its %s has length %s, with only %s remaining"
                                 .formatted(field, length, Plural.of(restBytes(), "byte")));
             }
             bytes.pass(Math.max(0, length), pieces);
@@ -226,7 +226,7 @@ public final class RawRecords implements AutoCloseable {
     MlogException corrupt(RecordFormatException e) {
         return new MlogException(
                 ErrorCode.CORRUPT_MESSAGE,
-                "record %d of %d in the batch with base offset %d is invalid: %s"
+                "record %s of %s in the batch with base offset %s is invalid: %s"
                         .formatted(index, count, baseOffset, e.getMessage()));
     }
 }

@@ -141,7 +141,7 @@ final class RecordBytes implements AutoCloseable {
         }
         if (more == null ? length > end - at : atEnd()) {
             throw new RecordFormatException(
-                    "its length is %d, with only %s remaining"
+                    "its length is %s, with only %s remaining"
                             .formatted(length, Plural.of(end - at, "byte")));
         }
     }

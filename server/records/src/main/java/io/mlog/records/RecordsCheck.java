@@ -87,7 +87,7 @@ public final class RecordsCheck {
         } catch (RecordFormatException e) {
             throw new MlogException(
                     ErrorCode.INVALID_RECORD,
-                    "record %d of %d in the batch is invalid: %s"
+                    "record %s of %s in the batch is invalid: %s"
                             .formatted(i, records, e.getMessage()));
         } catch (MlogException e) {
             throw e.code() == ErrorCode.CORRUPT_MESSAGE
@@ -121,7 +121,7 @@ public final class RecordsCheck {
         }
         if (bytes.position() != end) {
             throw new RecordFormatException(
-                    "its length is %d, but its fields occupy %s"
+                    "its length is %s, but its fields occupy %s"
                             .formatted(length, Plural.of(bytes.position() - end + length, "byte")));
         }
         count++;
@@ -129,7 +129,7 @@ public final class RecordsCheck {
             reject(
                     index,
                     ErrorCode.INVALID_RECORD,
-                    "it has %d bytes after decompression, more than max.decompressed.message.bytes %d"
+                    "it has %s bytes after decompression, more than max.decompressed.message.bytes %s"
                             .formatted(length, maxRecordBytes));
         }
         if (keyed && !hasKey) {
@@ -145,7 +145,7 @@ public final class RecordsCheck {
         long length = bytes.nextVarint();
         if (length > end - bytes.position()) {
             throw new RecordFormatException(
-                    "its %s has length %d, with only %s remaining"
+                    "its %s has length %s, with only %s remaining"
                             .formatted(field, length, Plural.of(end - bytes.position(), "byte")));
         }
         if (length > 0) {
@@ -164,13 +164,13 @@ public final class RecordsCheck {
             reject(
                     index,
                     ErrorCode.INVALID_TIMESTAMP,
-                    "its timestamp %d is more than %d ms after the broker's clock %d (message.timestamp.after.max.ms)"
+                    "its timestamp %s is more than %s ms after the broker's clock %s (message.timestamp.after.max.ms)"
                             .formatted(timestampMs, limits.maxFutureMs(), nowMs));
         } else if (nowMs - timestampMs > limits.maxPastMs() && timestampMs != NO_TIMESTAMP) {
             reject(
                     index,
                     ErrorCode.INVALID_TIMESTAMP,
-                    "its timestamp %d is more than %d ms before the broker's clock %d (message.timestamp.before.max.ms)"
+                    "its timestamp %s is more than %s ms before the broker's clock %s (message.timestamp.before.max.ms)"
                             .formatted(timestampMs, limits.maxPastMs(), nowMs));
         }
     }
@@ -191,7 +191,7 @@ public final class RecordsCheck {
         }
         BadRecord first = bad.getFirst();
         String message =
-                "%d of %s failed validation, so the batch is rejected; record %d: %s"
+                "%s of %s failed validation, so the batch is rejected; record %s: %s"
                         .formatted(
                                 badCount,
                                 Plural.of(count, "record"),

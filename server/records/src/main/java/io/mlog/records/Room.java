@@ -48,7 +48,7 @@ public interface Room {
     static MlogException tooLarge(long neededBytes, long limitBytes) {
         return new MlogException(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "the operation needs %d bytes of memory, and the limit of this process is %d: raise its MLOG_HEAP, or use a Kafka client, which encodes and decompresses records itself"
+                "the operation needs %s bytes of memory, and the limit of this process is %s: raise its MLOG_HEAP, or use a Kafka client, which encodes and decompresses records itself"
                         .formatted(neededBytes, limitBytes));
     }
 

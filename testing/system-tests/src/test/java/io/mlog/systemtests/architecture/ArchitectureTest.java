@@ -539,9 +539,15 @@ final class ArchitectureTest {
     void librariesFormatNoNumbersInTheDefaultLocale() throws IOException {
         Pattern number = Pattern.compile("%(\\d+\\$)?[-+,(<\\d.]*[dfeg]");
         List<String> found = new ArrayList<>();
-        for (String module : List.of("model", "protocol", "client", "mlog-test")) {
+        for (String module :
+                List.of(
+                        "api/model",
+                        "api/protocol",
+                        "api/client",
+                        "api/mlog-test",
+                        "server/records")) {
             try (Stream<Path> files =
-                    Files.walk(Checkout.root().resolve("api/" + module + "/src/main/java"))) {
+                    Files.walk(Checkout.root().resolve(module + "/src/main/java"))) {
                 for (Path source : files.filter(Files::isRegularFile).toList()) {
                     Stream.of(Files.readString(source).split(";\n"))
                             .filter(statement -> !statement.contains("Locale.ROOT,"))
