@@ -1,7 +1,7 @@
 package io.mlog.protocol;
 
-import io.mlog.model.MlogException;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;

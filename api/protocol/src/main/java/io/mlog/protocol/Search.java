@@ -1,7 +1,7 @@
 package io.mlog.protocol;
 
-import io.mlog.model.TopicId;
 import io.mlog.model.Operation;
+import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,13 +1,10 @@
 package io.mlog.inspection;
 
-import java.util.stream.Stream;
-import java.util.Optional;
-import io.mlog.protocol.Bytes;
-import io.mlog.protocol.RecordFilter;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.DiskReport;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.DescribeBalance;
@@ -21,6 +18,7 @@ import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListClients;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.PreviewChanges;
+import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Search;
 import io.mlog.services.Services;
 import io.mlog.services.memory.MemoryBudget;
@@ -34,6 +32,7 @@ import io.mlog.services.security.Caller;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -41,6 +40,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs searches and lookups on threads that exist only while there is work. Each kind of work has

@@ -1,12 +1,12 @@
 package io.mlog.inspection;
 
-import io.mlog.records.RecordsCheck;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.RecordsCheck;
 import io.mlog.services.Services;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.WorkMemory;

@@ -1,12 +1,12 @@
 package io.mlog.inspection;
 
-import io.mlog.records.Room;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordField;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.Search;
+import io.mlog.records.Room;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

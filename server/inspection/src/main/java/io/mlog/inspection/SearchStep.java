@@ -1,10 +1,9 @@
 package io.mlog.inspection;
 
-import io.mlog.model.TopicPartition;
-import io.mlog.services.runtime.Turns;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Refusal;
@@ -13,6 +12,7 @@ import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.records.CommittedReader;
 import io.mlog.services.records.OffsetWanted;
 import io.mlog.services.records.PartitionStatus;
+import io.mlog.services.runtime.Turns;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mlog.inspection;
 
-import io.mlog.services.memory.MemoryKind;
 import static io.mlog.inspection.InspectedBroker.ALL;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.Search;
 import io.mlog.records.Codec;
+import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.security.Caller;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,6 @@ import static io.mlog.partitions.PartitionFixture.FIRST;
 import static io.mlog.partitions.PartitionFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.mlog.records.HandOffException;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
@@ -12,6 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
+import io.mlog.records.HandOffException;
 import io.mlog.records.LoopBudget;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.records.FetchCommand;

@@ -1,6 +1,5 @@
 package io.mlog.rest;
 
-import io.mlog.protocol.RecordHeader;
 import io.mlog.client.Records;
 import io.mlog.model.Acks;
 import io.mlog.model.KeyHash;
@@ -8,6 +7,7 @@ import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.RecordHeader;
 import io.mlog.services.http.HttpSender;
 import io.mlog.services.text.ReleasedErrors;
 import java.util.ArrayDeque;

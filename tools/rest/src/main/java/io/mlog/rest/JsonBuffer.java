@@ -1,9 +1,9 @@
 package io.mlog.rest;
 
-import io.mlog.services.text.ByteSearch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.protocol.Bytes;
+import io.mlog.services.text.ByteSearch;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;

@@ -1,12 +1,12 @@
 package io.mlog.rest;
 
-import io.mlog.services.text.ByteSearch;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.RecordLine;
 import io.mlog.protocol.UnicodeText;
+import io.mlog.services.text.ByteSearch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

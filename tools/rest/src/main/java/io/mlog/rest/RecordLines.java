@@ -1,6 +1,5 @@
 package io.mlog.rest;
 
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.protocol.Bytes;
@@ -9,6 +8,7 @@ import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.services.text.JsonText;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.mlog.rest;
 
-import io.mlog.services.text.ByteSearch;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.mlog.model.ErrorCode;
@@ -8,6 +7,7 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.RecordLine;
+import io.mlog.services.text.ByteSearch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.mlog.rest;
 
-import io.mlog.protocol.Search;
 import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
@@ -10,6 +9,7 @@ import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordFilter;
+import io.mlog.protocol.Search;
 import io.mlog.services.memory.MemoryQueue;
 import java.time.Duration;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package io.mlog.rest;
 
-import io.mlog.services.text.ByteSearch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.protocol.Bytes;
+import io.mlog.services.text.ByteSearch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.FetchPosition;
-import io.mlog.services.runtime.WakeUps;
 import io.mlog.services.records.LeaderAnswer;
 import io.mlog.services.replication.ReplicaFetchCommand;
 import io.mlog.services.replication.ReplicaFetchPartition;
+import io.mlog.services.runtime.WakeUps;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
