@@ -55,6 +55,22 @@
       <artifactId>mlog-scale</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- BatchFrameFuzzTest compresses, as a broker does. The client's tests run without the codecs. -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The test scope orders the build without making the processor a dependency of applications. -->
     <dependency>
       <groupId>io.mlog</groupId>
