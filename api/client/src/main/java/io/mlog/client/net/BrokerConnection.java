@@ -55,7 +55,7 @@ public final class BrokerConnection<R> {
         /** Authenticates through {@link #sendFirst}. The future completes on the event loop. */
         CompletableFuture<?> authenticate();
 
-        /** The connection has ended. Its requests fail after this call. */
+        /** The connection has ended, and must get no further request. Its requests fail next. */
         void ended();
     }
 
@@ -184,7 +184,7 @@ public final class BrokerConnection<R> {
         }
     }
 
-    /** Closes the connection. Its requests fail after this call, as do those sent until then. */
+    /** Closes the connection. Its requests fail after this call has returned. */
     public void close(Failure failure) {
         assert connector.loop().inEventLoop();
         if (state == State.ENDED) {
@@ -195,6 +195,11 @@ public final class BrokerConnection<R> {
             timer.cancel(false);
         }
         closeChannel();
+        if (pendingRequests() == 0) {
+            // Otherwise the owner could still use this connection for a request that is due now.
+            protocol.ended();
+            return;
+        }
         connector.execute(() -> {
             protocol.ended();
             List.copyOf(written.values()).forEach(each -> each.request.failed(failure, true));

@@ -47,6 +47,9 @@ final class InProcessPortTest {
             new BrokerConnection<>(
                     connector, BROKER, new Frames(), BrokerConnection.Order.SEQUENTIAL, 60_000);
 
+    /** Owned by the client's event loop. */
+    private boolean ended;
+
     InProcessPortTest() throws IOException {}
 
     @AfterEach
@@ -88,6 +91,21 @@ final class InProcessPortTest {
         broker.listener.retire();
 
         assertThatThrownBy(send("echo")::join).hasMessageContaining("UNREACHABLE");
+    }
+
+    @Test
+    void theOwnerOfAnIdleConnectionLearnsOfItsEndBeforeAnyOtherTaskRuns() {
+        send("echo").join();
+
+        var endedAtOnce =
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            connection.close(Failure.of(Failure.Kind.CLOSED, "idle"));
+                            return ended;
+                        },
+                        connector.loop());
+
+        assertThat(endedAtOnce.join()).isTrue();
     }
 
     private CompletableFuture<byte[]> send(String text) {
@@ -142,6 +160,8 @@ final class InProcessPortTest {
         }
 
         @Override
-        public void ended() {}
+        public void ended() {
+            ended = true;
+        }
     }
 }
