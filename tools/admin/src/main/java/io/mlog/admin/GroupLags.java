@@ -44,7 +44,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks coordinators where groups stand, and leaders what waits there. Blocks; one use. */
+/** Gets committed offsets from the coordinators, and their lag from leaders. Blocks; one use. */
 final class GroupLags {
     private static final int GROUPS_AT_ONCE = 32;
 
@@ -100,10 +100,10 @@ final class GroupLags {
      */
     GroupList<LagEstimate> estimates(Optional<String> topic, boolean inTime) {
         Optional<List<DescribeTopic.Partition>> coordinated = offsetsPartitions();
-        Map<DescribeCluster.Node, ListGroupLags.Response> answers = totals(topic);
+        Map<DescribeCluster.Node, ListGroupLags.Response> replies = totals(topic);
         Map<String, ListGroupLags.Group> totals = new HashMap<>();
-        answers.values()
-                .forEach(answer -> answer.groups().forEach(each -> totals.put(each.group(), each)));
+        replies.values()
+                .forEach(reply -> reply.groups().forEach(each -> totals.put(each.group(), each)));
         Map<PartitionOffset, DescribeLag.Lag> known =
                 inTime
                         ? lagsAt(totals.values().stream().flatMap(each -> each.behind().stream()))
@@ -130,10 +130,10 @@ final class GroupLags {
                                             Math.max(0, nowMs - oldestMs),
                                             total.irregular(),
                                             total.committedAtMs()));
-                        } else if (topic.isEmpty() || !answers.containsKey(node)) {
+                        } else if (topic.isEmpty() || !replies.containsKey(node)) {
                             estimates.put(
                                     group.group(),
-                                    new LagEstimate(group, 0, 0, !answers.containsKey(node), 0));
+                                    new LagEstimate(group, 0, 0, !replies.containsKey(node), 0));
                         }
                     }
                 });
@@ -198,7 +198,7 @@ final class GroupLags {
     private Map<DescribeCluster.Node, ListGroupLags.Response> totals(Optional<String> topic) {
         try {
             return nodes.ask(new ListGroupLags.Request(topic));
-        } catch (MlogException noneAnswered) {
+        } catch (MlogException noResponse) {
             return Map.of();
         }
     }
@@ -217,12 +217,12 @@ final class GroupLags {
             DescribeCluster.Node node, List<ListGroups.Group> groups) {
         List<DescribeGroup.Response> found = new ArrayList<>();
         for (List<ListGroups.Group> some : Chunks.of(groups, GROUPS_AT_ONCE)) {
-            for (var asked :
+            for (var query :
                     some.stream()
                             .map(each -> nodes.send(node, new DescribeGroup.Request(each.group())))
                             .toList()) {
                 try {
-                    found.add(caller.await(asked));
+                    found.add(caller.await(query));
                 } catch (MlogException e) {
                     if (e.code() == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
                         denied++;
@@ -243,14 +243,14 @@ final class GroupLags {
                 new ShareQuery(caller, nodes)
                         .run(groups.stream().filter(ShareProgress::appliesTo).toList());
         Map<String, Integer> counts = partitionCounts(groups.stream().flatMap(GroupLags::topics));
-        long askedMs = System.currentTimeMillis();
+        long beganMs = System.currentTimeMillis();
         List<PartitionOffset> starts = uncommitted(groups, counts);
         Map<PartitionOffset, DescribeLag.Lag> known =
                 lagsAt(
                         Stream.of(
                                         groups.stream().flatMap(GroupLags::offsets),
                                         starts.stream(),
-                                        shares.stream().flatMap(share -> share.offsets(askedMs)))
+                                        shares.stream().flatMap(share -> share.offsets(beganMs)))
                                 .flatMap(Function.identity()));
         Map<String, Map<TopicPartition, DescribeLag.Lag>> shared = withoutCommit(starts, known);
         long nowMs = System.currentTimeMillis();
@@ -268,7 +268,7 @@ final class GroupLags {
                 Chunks.of(offsets.distinct().toList(), DescribeLag.MAX_OFFSETS)) {
             nodes.ask(new DescribeLag.Request(some, false))
                     .values()
-                    .forEach(answer -> answer.lags().forEach(lag -> known.put(lag.at(), lag)));
+                    .forEach(reply -> reply.lags().forEach(lag -> known.put(lag.at(), lag)));
         }
         return known;
     }
