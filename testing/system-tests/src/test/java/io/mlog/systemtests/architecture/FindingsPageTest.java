@@ -66,7 +66,7 @@ final class FindingsPageTest {
     @Test
     void theCommandAndOptionsOfEveryRemedyExist() throws IOException {
         List<String> remedies = new ArrayList<>();
-        for (String part : List.of("api", "server")) {
+        for (String part : List.of("api", "server", "tools")) {
             try (Stream<Path> files = Files.walk(Checkout.root().resolve(part))) {
                 for (Path file :
                         files.filter(each -> each.toString().matches(".*/src/main/.*\\.java"))

@@ -40,7 +40,7 @@ final class ReadmeProgramsTest {
 
     private static final Pattern CLIENT_JAR =
             Pattern.compile(
-                    "mlog-(client|model|protocol)|jackson-core|jspecify|slf4j-api|netty-(buffer|codec-base|common|handler|resolver|transport)");
+                    "mlog-(client|model|protocol|records)|jackson-core|jspecify|slf4j-api|netty-(buffer|codec-base|common|handler|resolver|transport)");
 
     @TempDir Path dir;
 
