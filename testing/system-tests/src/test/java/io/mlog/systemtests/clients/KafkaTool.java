@@ -14,7 +14,7 @@ enum KafkaTool {
     ACLS("org.apache.kafka.tools.AclCommand"),
     BROKER_API_VERSIONS("org.apache.kafka.tools.BrokerApiVersionsCommand"),
     CLUSTER("org.apache.kafka.tools.ClusterTool"),
-    CONFIGS("kafka.admin.ConfigCommand"),
+    CONFIGS("org.apache.kafka.tools.ConfigCommand"),
     CONSOLE_CONSUMER("org.apache.kafka.tools.consumer.ConsoleConsumer"),
     CONSOLE_PRODUCER("org.apache.kafka.tools.ConsoleProducer"),
     CONSOLE_SHARE_CONSUMER("org.apache.kafka.tools.consumer.ConsoleShareConsumer"),
