@@ -35,6 +35,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -136,7 +137,10 @@ class UpgradeTest {
     @Test
     void theClientsOfBothReleasesWorkWithTheBrokersOfBoth() throws Exception {
         EarlierBuild released = EarlierBuild.of(PREVIOUS_RELEASE);
-        Path lines = Files.writeString(folder.resolve("lines"), "a line\n".repeat(30_000));
+        // The output of a command keeps 2,000 lines. These are long enough for several batches.
+        List<String> texts =
+                IntStream.range(0, 2000).mapToObj(i -> ("line " + i + ".").repeat(100)).toList();
+        Path lines = Files.write(folder.resolve("lines"), texts);
         try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"));
                 ProducerClient unacknowledged =
                         ProducerClient.connect(

@@ -29,6 +29,11 @@ class ShareLifecycleTest {
                     " io.mlog.kafka.shares.",
                     " kafka.server.share.",
                     " org.apache.kafka.coordinator.share.");
+
+    /** These two classes start the others. */
+    private static final Pattern STARTER =
+            Pattern.compile(" io\\.mlog\\.shares\\.feature\\.ShareGroup(s|Topics)\\b");
+
     private static final Pattern SHARE_THREAD = Pattern.compile("(?i)share|dead-lett");
 
     @TempDir private Path folder;
@@ -45,6 +50,7 @@ class ShareLifecycleTest {
 
                 assertThat(Files.readAllLines(classes))
                         .filteredOn(line -> PACKAGES.stream().anyMatch(line::contains))
+                        .filteredOn(STARTER.asPredicate().negate())
                         .isEmpty();
                 assertThat(broker.threadNames()).noneMatch(SHARE_THREAD.asPredicate());
 
