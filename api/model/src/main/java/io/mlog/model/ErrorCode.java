@@ -209,7 +209,16 @@ public enum ErrorCode {
      */
     INVALID_RECORD_STATE(121, false),
     /** Another cluster responds at the address of a link's source. */
-    INCONSISTENT_CLUSTER_ID(104, false);
+    INCONSISTENT_CLUSTER_ID(104, false),
+    /**
+     * The condition in a record's {@code mlog.if.offset} header is not met. Nothing was appended.
+     */
+    CONDITION_FAILED(87, false),
+    /**
+     * A record with another key or value already has the ID in the {@code mlog.id} header. Nothing
+     * was appended. Kafka clients receive no error, and their record is dropped as a duplicate.
+     */
+    ID_REUSED(87, false);
 
     private final short kafkaCode;
     private final boolean retriable;

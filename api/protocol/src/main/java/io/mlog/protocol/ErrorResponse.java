@@ -6,6 +6,7 @@ import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * An error, which can be returned instead of any response.
@@ -15,13 +16,25 @@ import java.util.Optional;
  * @param leader the leader's address for NOT_LEADER, the coordinator's for NOT_COORDINATOR, or the
  *     controller's for NOT_CONTROLLER, if known
  * @param retriable whether the same request may succeed later
+ * @param currentOffset for CONDITION_FAILED, the offset of the key's last record, or empty if the
+ *     key is absent; for ID_REUSED, the offset of the record that has the ID
  * @hidden For mlog's own modules.
  */
 public record ErrorResponse(
-        ErrorCode code, String message, Optional<HostPort> leader, boolean retriable)
+        ErrorCode code,
+        String message,
+        Optional<HostPort> leader,
+        boolean retriable,
+        OptionalLong currentOffset)
         implements RpcResponse {
     public ErrorResponse {
         Objects.requireNonNull(message);
+    }
+
+    /** Creates an error that does not refer to a stored record. */
+    public ErrorResponse(
+            ErrorCode code, String message, Optional<HostPort> leader, boolean retriable) {
+        this(code, message, leader, retriable, OptionalLong.empty());
     }
 
     /** Creates an error without a leader address. The code determines whether it is retriable. */
@@ -64,6 +77,7 @@ public record ErrorResponse(
         out.string("message", message);
         out.optional("leader", leader.map(HostPort::toString));
         out.bool("retriable", retriable);
+        out.optional("currentOffset", currentOffset);
     }
 
     static ErrorResponse read(JsonReader in) throws IOException {
@@ -71,12 +85,14 @@ public record ErrorResponse(
         String message = "";
         Optional<HostPort> leader = Optional.empty();
         boolean retriable = false;
+        OptionalLong currentOffset = OptionalLong.empty();
         for (String field = in.nextField(); field != null; field = in.nextField()) {
             switch (field) {
                 case "code" -> code = in.string();
                 case "message" -> message = in.string();
                 case "leader" -> leader = in.optionalAddress();
                 case "retriable" -> retriable = in.bool();
+                case "currentOffset" -> currentOffset = in.optionalInt64();
                 default -> in.skip();
             }
         }
@@ -86,7 +102,8 @@ public record ErrorResponse(
                 known.orElse(ErrorCode.UNKNOWN_SERVER_ERROR),
                 known.isPresent() ? message : name + ": " + message,
                 leader,
-                retriable);
+                retriable,
+                currentOffset);
     }
 
     static Optional<ErrorCode> known(String name) {

@@ -83,7 +83,18 @@ public final class Produce {
      * The partition and offset of the record.
      *
      * @param timestampMs the record's timestamp, ms since the epoch
+     * @param duplicate whether an earlier record had the same {@code mlog.id}; {@code offset} and
+     *     {@code timestampMs} are then those of the earlier record
      */
-    public record Response(@Default int partition, long offset, @Default("-1") long timestampMs)
-            implements RpcResponse {}
+    public record Response(
+            @Default int partition,
+            long offset,
+            @Default("-1") long timestampMs,
+            @OmitDefault boolean duplicate)
+            implements RpcResponse {
+        /** The response for a record that was stored. */
+        public Response(int partition, long offset, long timestampMs) {
+            this(partition, offset, timestampMs, false);
+        }
+    }
 }

@@ -120,7 +120,34 @@ public final class ProduceBatch {
         }
     }
 
-    /** The records were stored at {@code baseOffset} to {@code lastOffset}, in the given order. */
-    public record Response(@Default int partition, long baseOffset, long lastOffset)
-            implements RpcResponse {}
+    /**
+     * The records were stored at {@code baseOffset} to {@code lastOffset}, in the given order.
+     *
+     * @param duplicates the records that were not stored, because an earlier record had the same
+     *     {@code mlog.id}; their offsets in the range stay empty
+     */
+    public record Response(
+            @Default int partition,
+            long baseOffset,
+            long lastOffset,
+            @OmitDefault List<Duplicate> duplicates)
+            implements RpcResponse {
+        public Response {
+            duplicates = List.copyOf(duplicates);
+        }
+
+        /** The response for records that were all stored. */
+        public Response(int partition, long baseOffset, long lastOffset) {
+            this(partition, baseOffset, lastOffset, List.of());
+        }
+    }
+
+    /**
+     * A record that was dropped as a duplicate.
+     *
+     * @param index the record's number in the request, from 0
+     * @param offset the offset of the earlier record
+     * @param timestampMs the timestamp of the earlier record, ms since the epoch
+     */
+    public record Duplicate(int index, long offset, long timestampMs) {}
 }

@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.BatchEncoder;
 import io.mlog.protocol.BatchedRecords;
+import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
@@ -79,7 +80,8 @@ final class ProduceHandler {
                         new Produce.Response(
                                 produced.partition().partition(),
                                 produced.baseOffset(),
-                                timestampMs));
+                                timestampMs,
+                                !produced.duplicates().isEmpty()));
     }
 
     void produceBatch(ProduceBatch.Request request, Call call) {
@@ -97,7 +99,18 @@ final class ProduceHandler {
                         new ProduceBatch.Response(
                                 produced.partition().partition(),
                                 produced.baseOffset(),
-                                produced.lastOffset()));
+                                produced.lastOffset(),
+                                duplicates(produced)));
+    }
+
+    private static List<ProduceBatch.Duplicate> duplicates(PartitionProduced produced) {
+        return produced.duplicates().isEmpty()
+                ? List.of()
+                : produced.duplicates().stream()
+                        .map(each ->
+                                new ProduceBatch.Duplicate(
+                                        each.index(), each.offset(), each.timestampMs()))
+                        .toList();
     }
 
     private static Codec codec(Optional<String> name) {
@@ -151,7 +164,8 @@ final class ProduceHandler {
                         order.timeoutMs,
                         List.of(new ProduceCommand.PartitionBatches(partition, batch, 1)),
                         null,
-                        call.caller());
+                        call.caller(),
+                        true);
         services.records()
                 .produce(
                         command,
@@ -164,6 +178,14 @@ final class ProduceHandler {
             long stampMs =
                     produced.logAppendTimeMs() < 0 ? timestampMs : produced.logAppendTimeMs();
             call.answer(response.of(produced, stampMs));
+        } else if (produced.currentOffset().isPresent()) {
+            call.answer(
+                    new ErrorResponse(
+                            produced.error(),
+                            ErrorMessage.of(produced.error(), produced.message()),
+                            Optional.empty(),
+                            false,
+                            produced.currentOffset()));
         } else {
             call.answer(
                     new AdvertisedNodes(services.broker(), services.topics().metadata(), call)

@@ -13,13 +13,26 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMs for {@link Acks#ALL}: how long to wait for the high watermark, from the call on
  * @param transaction null for a producer without a transactional id
  * @param caller the producer, whose WRITE permission on the topics has been checked
+ * @param strict whether to reject what Kafka's producers may send: a condition or an ID that the
+ *     topic does not check, and an ID that a different record already has
  */
 public record ProduceCommand(
         Acks acks,
         int timeoutMs,
         List<PartitionBatches> partitions,
         @Nullable InTransaction transaction,
-        Caller caller) {
+        Caller caller,
+        boolean strict) {
+    /** Batches of a Kafka producer. */
+    public ProduceCommand(
+            Acks acks,
+            int timeoutMs,
+            List<PartitionBatches> partitions,
+            @Nullable InTransaction transaction,
+            Caller caller) {
+        this(acks, timeoutMs, partitions, transaction, caller, false);
+    }
+
     /** Batches of the broker itself. */
     public ProduceCommand(
             Acks acks,
