@@ -2,6 +2,7 @@ package io.mlog.config;
 
 import io.mlog.config.KafkaBrokerConfigs.Known;
 import io.mlog.core.metadata.image.ClusterDefaults;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.ResolvedConfig;
 import io.mlog.core.metadata.image.TopicBackups;
 import io.mlog.core.metadata.image.TopicConfig;
@@ -85,6 +86,11 @@ public final class TopicConfigEntries {
                 // The default has changed since, which does not affect this topic.
                 values.add(0, new Fallback(own, ConfigEntry.Source.ALL_BROKERS));
             }
+        }
+        String permitted =
+                KeySettings.of(topic.configs()).permitted(config.name(), values.getFirst().value());
+        if (own == null && !permitted.equals(values.getFirst().value())) {
+            values.addFirst(new Fallback(permitted, ConfigEntry.Source.DEFAULT));
         }
         return values;
     }

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchLimits;
@@ -9,6 +10,11 @@ import java.util.Optional;
 
 /** A topic's configuration in the form that its partitions use. */
 public record PartitionSettings(TopicSettings topic) {
+    /** How the topic is read and written by key. */
+    public KeySettings keys() {
+        return topic.keys();
+    }
+
     BatchLimits limits(int maxBatches) {
         TopicSettings.Limits limits = topic.limits();
         boolean anyTime = stampsOnAppend();

@@ -456,8 +456,7 @@ public final class DiskPartitionStore implements PartitionStore {
                     open(
                             each,
                             settings.computeIfAbsent(
-                                    topic.id(),
-                                    id -> latestImage.kept().applied(id, settings(topic))),
+                                    topic.id(), id -> settings(topic).appliedIn(latestImage, id)),
                             missing));
         }
         missing.forEach(NewLog::deferFiles);

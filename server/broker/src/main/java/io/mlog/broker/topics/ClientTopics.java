@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
@@ -247,6 +248,12 @@ public final class ClientTopics implements TopicService {
             Optional.ofNullable(configs.get(TopicConfigs.REMOTE_BACKUP_ENABLE))
                     .filter(value -> !value.equals(current.get(TopicConfigs.REMOTE_BACKUP_ENABLE)))
                     .ifPresent(TopicConfigs.known(TopicConfigs.REMOTE_BACKUP_ENABLE)::check);
+            configs.forEach((name, value) -> {
+                // An earlier metadata version would store the value without effect.
+                if (KeySettings.CONFIGS.contains(name) && !value.equals(current.get(name))) {
+                    TopicConfigs.known(name).check(value, topics.metadata().level());
+                }
+            });
             unknown.forEach(
                     keepUnknownConfigs.getAsBoolean()
                             ? ConfigNames::rejectNearMiss

@@ -4,6 +4,7 @@ import io.mlog.core.metadata.command.MetadataCommand.LogReport;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -48,7 +49,10 @@ public final class DamagedLeads {
     public CompletableFuture<Void> giveUp(List<TopicPartition> partitions) {
         MetadataImage image = log.image();
         List<TopicPartition> given =
-                partitions.stream().filter(name -> isLedAloneAndDamaged(image, name)).toList();
+                partitions.stream()
+                        .filter(name -> isLedAloneAndDamaged(image, name))
+                        .filter(name -> allowsUncleanElections(image, name))
+                        .toList();
         if (given.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -72,6 +76,12 @@ public final class DamagedLeads {
                 && partition.get().replicas().size() > 1
                 && replica != null
                 && (replica.log().isCorrupt() || replica.log().offlineReason().isPresent());
+    }
+
+    /** Otherwise the partition would be left without a leader. */
+    private static boolean allowsUncleanElections(MetadataImage image, TopicPartition name) {
+        TopicImage topic = image.topic(name.topic()).orElseThrow();
+        return !KeySettings.of(image, topic).forbidsUncleanElections();
     }
 
     private static LogReport unusable(MetadataImage image, TopicPartition name) {

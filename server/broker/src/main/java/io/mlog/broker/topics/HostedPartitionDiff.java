@@ -247,7 +247,7 @@ final class HostedPartitionDiff {
      */
     private List<TopicPartition> change(
             MetadataImage image, TopicImage topic, BitSet partitions, boolean defaultsChanged) {
-        TopicSettings settings = image.kept().applied(topic.id(), store.settings(topic));
+        TopicSettings settings = store.settings(topic).appliedIn(image, topic.id());
         TopicImage before = appliedImage.topic(topic.id()).orElse(null);
         boolean configChanged = defaultsChanged || before == null || !before.isConfiguredAs(topic);
         List<TopicPartition> absent = new ArrayList<>();

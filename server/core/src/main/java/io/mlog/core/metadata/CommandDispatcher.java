@@ -52,7 +52,10 @@ final class CommandDispatcher {
                             TopicDecider.delete(RestoreDecider.unlessRestoring(image), c);
                     case MetadataCommand.CreatePartitions c ->
                             TopicDecider.addPartitions(
-                                    LinkedTopicDecider.unlessReadOnly(image, c.topic()), c);
+                                    KeyRules.unlessPartitioned(
+                                            LinkedTopicDecider.unlessReadOnly(image, c.topic()),
+                                            c.topic()),
+                                    c);
                     case MetadataCommand.SetTopicConfigs c -> TopicConfigDecider.edit(image, c);
                     case MetadataCommand.ReplaceTopicConfigs c ->
                             TopicConfigDecider.replace(image, c);

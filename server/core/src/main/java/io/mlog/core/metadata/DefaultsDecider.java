@@ -97,7 +97,7 @@ final class DefaultsDecider {
             TopicImage after = TopicDecider.existing(changed, before.name());
             if (!after.isConfiguredAs(before)) {
                 records.addAll(BacklogDecider.reconfigure(image, before, after));
-                if (after.uncleanElectionEnabled() && !before.uncleanElectionEnabled()) {
+                if (KeyRules.electsUncleanly(changed, after) && !before.uncleanElectionEnabled()) {
                     TopicConfigDecider.electLeaderlessPartitions(changed, after, records);
                 }
             }

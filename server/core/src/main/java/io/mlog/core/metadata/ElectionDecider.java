@@ -2,6 +2,7 @@ package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.MetadataCommand.ElectLeaders;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.LiveBrokers;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -53,6 +54,10 @@ final class ElectionDecider {
         PartitionResultsDraft results = new PartitionResultsDraft();
         int changed = 0;
         for (TopicImage topic : image.topicsInOrder()) {
+            if (command.election() == Election.UNCLEAN
+                    && KeySettings.of(image, topic).forbidsUncleanElections()) {
+                continue;
+            }
             for (PartitionImage partition : topic.partitions()) {
                 if (changed < command.atMost()
                         && isDue(image, command.election(), partition, live)) {
@@ -91,6 +96,8 @@ final class ElectionDecider {
         switch (election) {
             case PREFERRED -> electPreferred(draft, due, live);
             case UNCLEAN -> {
+                KeyRules.checkUncleanElection(
+                        image, TopicDecider.existing(image, draft.name().topic()));
                 checkNobodyLeads(draft);
                 checkSomebodyCan(draft, due, draft.before().replicas());
                 draft.electUncleanly(live);

@@ -46,6 +46,7 @@ final class LevelDecider {
         List<MetadataRecord> records = new ArrayList<>(List.of(new LevelRaised(command.level())));
         records.addAll(BacklogDecider.raise(image, command.level()));
         records.addAll(DefaultsDecider.raise(image, command.level()));
+        records.addAll(KeyRules.raise(image, command.level()));
         records.addAll(BackupDecider.raise(ImageReplay.replay(image, records)));
         return Decision.accept(records);
     }

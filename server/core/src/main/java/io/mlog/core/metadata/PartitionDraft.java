@@ -44,6 +44,7 @@ final class PartitionDraft {
     private final TopicImage topic;
     private final boolean longestLogLeads;
     private final boolean detectsOldCopies;
+    private final boolean electsUncleanly;
     private List<Integer> replicas;
     private List<Integer> isr;
     private int leader;
@@ -62,6 +63,7 @@ final class PartitionDraft {
         this.topic = topic;
         this.longestLogLeads = image.level() >= MetadataLevel.LONGEST_LOG_LEADS;
         this.detectsOldCopies = image.level() >= MetadataLevel.SAFEGUARDS;
+        this.electsUncleanly = KeyRules.electsUncleanly(image, topic);
         this.replicas = before.replicas();
         this.isr = before.isr();
         this.leader = before.leader();
@@ -234,10 +236,7 @@ final class PartitionDraft {
                                         : longestLog(lastSet(), live)
                                                 .ofAll()
                                                 .map(id -> unlessOutdated(id, live)))
-                        .or(() ->
-                                topic.uncleanElectionEnabled()
-                                        ? uncleanLeader(live)
-                                        : Optional.empty()));
+                        .or(() -> electsUncleanly ? uncleanLeader(live) : Optional.empty()));
     }
 
     /** Elects the longest log of the last in-sync set among the replicas that are alive. */

@@ -59,7 +59,7 @@ final class TopicConfigDecider {
 
     /** Validates the configs against each other and the topic, and returns them normalized. */
     static Map<String, String> checked(
-            MetadataImage image, Map<String, String> configs, int replicationFactor) {
+            MetadataImage image, String topic, Map<String, String> configs, int replicationFactor) {
         Map<String, String> checked = TopicConfigs.check(configs, image.level());
         String minIsr = checked.get(TopicConfigs.MIN_INSYNC_REPLICAS);
         if (image.level() < MetadataLevel.CAPPED_MIN_ISR
@@ -71,6 +71,9 @@ final class TopicConfigDecider {
                             .formatted(minIsr, replicationFactor));
         }
         checkLags(checked);
+        if (image.level() >= MetadataLevel.KEYED_TOPICS) {
+            KeyRules.checkConfigs(topic, checked);
+        }
         return checked;
     }
 
@@ -97,7 +100,7 @@ final class TopicConfigDecider {
                 before.containsKey(TopicConfigs.CLEANUP_POLICY)
                         ? DefaultsDecider.withCleanupPolicy(image, topic.name(), requested)
                         : requested;
-        Map<String, String> after = checked(image, completed, fewestReplicas(topic));
+        Map<String, String> after = checked(image, topic.name(), completed, fewestReplicas(topic));
         TopicImage changed = topic.withConfigs(after);
         DeletionProtection.checkConfigs(image, topic, changed);
         List<MetadataRecord> records =
@@ -114,7 +117,7 @@ final class TopicConfigDecider {
         if (setsMinIsr) {
             records.addAll(MinIsrDecider.unmark(image, topic.name()));
         }
-        if (changed.uncleanElectionEnabled()) {
+        if (KeyRules.electsUncleanly(image, changed)) {
             electLeaderlessPartitions(image, topic, records);
         }
         return Decision.acceptTopic(topic.name(), records);

@@ -57,7 +57,7 @@ final class TopicDecider {
         List<List<Integer>> replicas = replicasOf(image, command);
         Map<String, String> writable = writable(image, name, command.configs(), replicas);
         Map<String, String> configs =
-                TopicConfigDecider.checked(image, writable, replicas.getFirst().size());
+                TopicConfigDecider.checked(image, name, writable, replicas.getFirst().size());
         List<MetadataRecord> records = new ArrayList<>(replicas.size() + 1);
         records.add(new TopicCreated(name, id, configs));
         records.addAll(MinIsrDecider.mark(image, name, command.configs(), writable));

@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.ResolvedConfig;
@@ -47,7 +48,9 @@ class TopicConfigsTest {
                                 Durability.GROUP,
                                 TopicSettings.Validation.OFF,
                                 new TopicSettings.Remote(false, false, false, -1, -1, 0, -1),
-                                false));
+                                false,
+                                KeySettings.NONE,
+                                1));
     }
 
     @Test
@@ -104,6 +107,7 @@ class TopicConfigsTest {
         assertThatThrownBy(() ->
                         TopicConfigDecider.checked(
                                 Commands.clusterOf(1).image(),
+                                "t",
                                 Map.of(
                                         "min.compaction.lag.ms", "7",
                                         "max.compaction.lag.ms", "6"),

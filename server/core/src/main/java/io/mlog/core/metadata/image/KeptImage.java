@@ -113,11 +113,6 @@ public record KeptImage(
         return image.level() >= MetadataLevel.RETENTION_GRACE && windowMs(image) > 0;
     }
 
-    /** The settings that the partitions of a topic apply. */
-    public TopicSettings applied(TopicId topic, TopicSettings configured) {
-        return graces.containsKey(topic) ? configured.withoutRetention() : configured;
-    }
-
     /** How long removed records are kept; 0 if deletions are final. */
     public static long windowMs(MetadataImage image) {
         if (image.level() < MetadataLevel.KEPT_TOPICS) {

@@ -31,11 +31,17 @@ public record RetentionPolicy(long ms, long bytes) {
      */
     public static RetentionPolicy of(MetadataImage image, TopicImage topic) {
         String policy = topic.configs().getOrDefault(TopicConfigs.CLEANUP_POLICY, "delete");
-        return TopicConfig.items(policy).contains("delete")
-                ? new RetentionPolicy(
+        if (!TopicConfig.items(policy).contains("delete")) {
+            return UNLIMITED;
+        }
+        RetentionPolicy configured =
+                new RetentionPolicy(
                         limit(image, topic.configs(), TopicConfigs.RETENTION_MS),
-                        limit(image, topic.configs(), TopicConfigs.RETENTION_BYTES))
-                : UNLIMITED;
+                        limit(image, topic.configs(), TopicConfigs.RETENTION_BYTES));
+        KeySettings keys = KeySettings.of(image, topic);
+        return keys.deduplicates()
+                ? configured.atLeast(new RetentionPolicy(keys.deduplicationWindowMs(), -1))
+                : configured;
     }
 
     /** The limits that a deleted topic would have if it came back now. */

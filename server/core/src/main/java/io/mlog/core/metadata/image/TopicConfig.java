@@ -92,7 +92,7 @@ public record TopicConfig(
      *
      * @throws MlogException INVALID_CONFIG; for a value that a later level takes it says so
      */
-    String check(String value, int presentLevel) {
+    public String check(String value, int presentLevel) {
         String checked = check(value, values);
         if (presentLevel >= level) {
             return checked;

@@ -5,12 +5,13 @@ import java.util.List;
 
 /**
  * The configs that a topic may have: {@code deletion.protection}, {@code flush}, {@code
- * schema.validation}, and all of Apache Kafka 4.4 with its defaults, except where the documentation
- * says otherwise. What has no effect here is kept and shown, so that tools which copy topics or set
- * what their manuals say do their work.
+ * schema.validation}, those of {@link KeySettings}, and all of Apache Kafka 4.4 with its defaults,
+ * except where the documentation says otherwise. What has no effect here is kept and shown, so that
+ * tools which copy topics or set what their manuals say do their work.
  */
 final class TopicConfigTable {
     private static final long MOST = Long.MAX_VALUE;
+    private static final long YEAR_MS = 365 * 24 * 3_600_000L;
 
     static final List<TopicConfig> ALL =
             List.of(
@@ -57,6 +58,13 @@ final class TopicConfigTable {
                             "3",
                             "-131072 to 22",
                             "Has no effect: compression.type=zstd uses level 3."),
+                    new TopicConfig(
+                                    TopicConfigs.DEDUPLICATION_WINDOW_MS,
+                                    new Values.Int64(0, YEAR_MS),
+                                    "0",
+                                    "0 (off) to " + YEAR_MS + " ms",
+                                    "How long a record with the header mlog.id prevents another record with the same ID in its partition. Requires key.index and LogAppendTime, and forbids unclean elections. Retention and compaction must keep records for this long.")
+                            .since(MetadataLevel.KEYED_TOPICS),
                     new TopicConfig(
                             TopicConfigs.DELETE_RETENTION_MS,
                             new Values.Int64(0, MOST),
@@ -112,6 +120,27 @@ final class TopicConfigTable {
                             "4096",
                             "0 to 2147483647 bytes",
                             "Bytes of log between entries of the offset index."),
+                    new TopicConfig(
+                                    TopicConfigs.KEY_CONDITIONS,
+                                    new Values.Flag(),
+                                    "false",
+                                    "true or false",
+                                    "Whether a record with the header mlog.if.offset is appended only if the last record of its key has that offset. Requires key.index, and forbids unclean elections.")
+                            .since(MetadataLevel.KEYED_TOPICS),
+                    new TopicConfig(
+                                    TopicConfigs.KEY_INDEX,
+                                    new Values.Flag(),
+                                    "false",
+                                    "true or false",
+                                    "Whether the brokers index the records by key, so that a key's latest record and its history are found without a scan. Requires a key.partitioner.")
+                            .since(MetadataLevel.KEYED_TOPICS),
+                    new TopicConfig(
+                                    TopicConfigs.KEY_PARTITIONER,
+                                    new Values.OneOf(List.of("any", "murmur2", "crc32")),
+                                    "any",
+                                    "any, murmur2 or crc32",
+                                    "The hash that selects the partition of a key. murmur2 is the default of Kafka's Java client, and crc32 of librdkafka. With either, a record in another partition is rejected, and partitions cannot be added.")
+                            .since(MetadataLevel.KEYED_TOPICS),
                     since5(
                             "leader.replication.throttled.replicas",
                             new Values.Replicas(),

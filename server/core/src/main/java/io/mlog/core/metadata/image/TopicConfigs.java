@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 /**
  * The table of topic configuration: every name, default, range and meaning. Names and values are
  * Kafka's where Kafka has them, so that its tools work; {@code deletion.protection}, {@code flush},
- * {@code remote.backup.enable}, {@code schema.subject.topic} and {@code schema.validation} are
- * ours.
+ * {@code remote.backup.enable}, {@code schema.subject.topic}, {@code schema.validation} and those
+ * of {@link KeySettings} are ours.
  */
 public final class TopicConfigs {
     /** Age at which records may be deleted. */
@@ -122,6 +122,18 @@ public final class TopicConfigs {
     /** Whether deleting the topic or its records, or shortening its retention, is rejected. */
     public static final String DELETION_PROTECTION = "deletion.protection";
 
+    /** The hash that selects the only partition of a key. */
+    public static final String KEY_PARTITIONER = "key.partitioner";
+
+    /** Whether records are indexed by key. */
+    public static final String KEY_INDEX = "key.index";
+
+    /** Whether an append can depend on the last record of its key. */
+    public static final String KEY_CONDITIONS = "key.conditions";
+
+    /** How long the ID of a record prevents another record with that ID. */
+    public static final String DEDUPLICATION_WINDOW_MS = "deduplication.window.ms";
+
     /** When a record counts as durable. */
     public static final String FLUSH = "flush";
 
@@ -175,7 +187,8 @@ public final class TopicConfigs {
     /**
      * Earlier releases stored {@code schema.validation}, {@code deletion.protection} and {@code
      * remote.backup.enable} with any value, and their commands must replay with the same result. So
-     * a broker checks those values before it submits a command.
+     * a broker checks those values before it submits a command. The configs of {@link KeySettings}
+     * are such names only below their metadata version.
      */
     private static boolean isForeign(String name, int level) {
         return level >= MetadataLevel.ALL_CONFIGS
@@ -183,7 +196,9 @@ public final class TopicConfigs {
                         || name.equals(SCHEMA_VALIDATION)
                         || name.equals(SCHEMA_SUBJECT_TOPIC)
                         || name.equals(REMOTE_BACKUP_ENABLE)
-                        || name.equals(DELETION_PROTECTION));
+                        || name.equals(DELETION_PROTECTION)
+                        || (level < MetadataLevel.KEYED_TOPICS
+                                && KeySettings.CONFIGS.contains(name)));
     }
 
     private static String checkForeign(String name, String value) {

@@ -41,9 +41,15 @@ public record TopicImage(
         return new TopicImage(name, id, partitions, configs, defaults.inheritedBy(name));
     }
 
-    /** Whether both have the same own and inherited configs. */
+    /**
+     * Whether both have the same own and inherited configs. The partition count is part of a {@code
+     * key.partitioner}, and a link can change it.
+     */
     public boolean isConfiguredAs(TopicImage other) {
-        return configs.equals(other.configs) && inherited.equals(other.inherited);
+        return configs.equals(other.configs)
+                && inherited.equals(other.inherited)
+                && (partitions.size() == other.partitions.size()
+                        || !KeySettings.of(configs).hasPartitioner());
     }
 
     /** How many copies each partition has, the leader's included. */

@@ -1,6 +1,7 @@
 package io.mlog.core.metadata.image;
 
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.model.TopicId;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +24,8 @@ import java.util.Set;
  * @param flush what an acknowledged record survives
  * @param validation what is checked of produced values
  * @param deletionProtection whether requests to delete records are rejected
+ * @param keys how the topic is read and written by key
+ * @param partitions the partition count, which is kept current only for a topic with a partitioner
  */
 public record TopicSettings(
         long retentionMs,
@@ -38,7 +41,9 @@ public record TopicSettings(
         Durability flush,
         Validation validation,
         Remote remote,
-        boolean deletionProtection) {
+        boolean deletionProtection,
+        KeySettings keys,
+        int partitions) {
 
     /**
      * How the topic uses the remote store. Kafka's values for "as another config" are resolved, and
@@ -128,24 +133,27 @@ public record TopicSettings(
         Map<String, String> defaults = new HashMap<>(brokerDefaults);
         defaults.keySet().removeIf(config -> !ClusterDefaults.isInherited(topic.name(), config));
         defaults.putAll(topic.inherited());
+        KeySettings keys = KeySettings.of(topic.configs());
         Map<String, String> values = new HashMap<>();
         for (TopicConfig config : TopicConfigs.all()) {
-            values.put(
-                    config.name(),
+            ResolvedConfig resolved =
                     TopicConfigs.resolve(
-                                    config, topic.configs(), defaults, topic.replicationFactor())
-                            .value());
+                            config, topic.configs(), defaults, topic.replicationFactor());
+            values.put(config.name(), keys.permitted(config.name(), resolved.value()));
         }
         boolean ownFlush = topic.configs().containsKey(TopicConfigs.FLUSH);
-        return new Parsing(values, ownFlush)
-                .settings(TopicConfigs.isProtected(topic), TopicBackups.isBackupOnly(topic));
+        return new Parsing(values, ownFlush).settings(topic, keys);
     }
 
-    /** Local retention still applies, because it deletes only records that the store has. */
-    TopicSettings withoutRetention() {
+    /**
+     * The settings that the topic's partitions apply in this image. During a retention grace, local
+     * retention still applies, because it deletes only records that the store has.
+     */
+    public TopicSettings appliedIn(MetadataImage image, TopicId topic) {
+        boolean grace = image.kept().graces().containsKey(topic);
         return new TopicSettings(
-                -1,
-                -1,
+                grace ? -1 : retentionMs,
+                grace ? -1 : retentionBytes,
                 segments,
                 delete,
                 compact,
@@ -157,7 +165,9 @@ public record TopicSettings(
                 flush,
                 validation,
                 remote,
-                deletionProtection);
+                deletionProtection,
+                image.level() < MetadataLevel.KEYED_TOPICS ? KeySettings.NONE : keys,
+                partitions);
     }
 
     /**
@@ -166,7 +176,7 @@ public record TopicSettings(
      * @param ownFlush whether the topic itself sets {@code flush}
      */
     private record Parsing(Map<String, String> values, boolean ownFlush) {
-        TopicSettings settings(boolean deletionProtection, boolean backupOnly) {
+        TopicSettings settings(TopicImage topic, KeySettings keys) {
             Set<String> policy = TopicConfig.items(text(TopicConfigs.CLEANUP_POLICY));
             return new TopicSettings(
                     number(TopicConfigs.RETENTION_MS),
@@ -199,8 +209,10 @@ public record TopicSettings(
                     Math.toIntExact(number(TopicConfigs.MIN_INSYNC_REPLICAS)),
                     flush(),
                     validation(),
-                    remote(backupOnly),
-                    deletionProtection);
+                    remote(TopicBackups.isBackupOnly(topic)),
+                    TopicConfigs.isProtected(topic),
+                    keys,
+                    topic.partitions().size());
         }
 
         private Remote remote(boolean backupOnly) {
