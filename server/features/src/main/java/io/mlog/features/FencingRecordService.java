@@ -6,6 +6,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.LoopBudget;
+import io.mlog.services.keys.KeyService;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.LogSummary;
 import io.mlog.services.records.OffsetFound;
@@ -177,6 +178,11 @@ public final class FencingRecordService implements RecordService {
     @Override
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
         return records.fetch(command, done);
+    }
+
+    @Override
+    public KeyService keys() {
+        return records.keys();
     }
 
     @Override

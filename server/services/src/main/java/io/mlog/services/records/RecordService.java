@@ -1,9 +1,12 @@
 package io.mlog.services.records;
 
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.LoopBudget;
+import io.mlog.services.keys.KeyService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,11 @@ public interface RecordService {
      * blocked), and then owns the slices.
      */
     WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done);
+
+    /** The reads by key. */
+    default KeyService keys() {
+        throw new MlogException(ErrorCode.INVALID_CONFIG, "this broker has no key indexes");
+    }
 
     /** Counts bytes of records that were sent to a consumer, for the broker's history. */
     default void countSent(TopicPartition partition, long bytes) {}
