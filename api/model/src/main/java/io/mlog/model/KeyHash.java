@@ -29,7 +29,7 @@ public final class KeyHash {
     /** 32-bit murmur2 over little-endian words. */
     static int murmur2(byte[] bytes) {
         int length = bytes.length;
-        int hash = SEED ^ length;
+        int hash = initial(length);
         int at = 0;
         for (; length - at >= Integer.BYTES; at += Integer.BYTES) {
             int word =
@@ -37,19 +37,28 @@ public final class KeyHash {
                             | (bytes[at + 1] & 0xFF) << 8
                             | (bytes[at + 2] & 0xFF) << 16
                             | (bytes[at + 3] & 0xFF) << 24;
-            word *= MIX;
-            word ^= word >>> SHIFT;
-            word *= MIX;
-            hash = (hash * MIX) ^ word;
+            hash = withWord(hash, word);
         }
-        if (at < length) {
-            for (int i = length - 1; i >= at; i--) {
-                hash ^= (bytes[i] & 0xFF) << (8 * (i - at));
-            }
-            hash *= MIX;
+        int tail = 0;
+        for (int i = at; i < length; i++) {
+            tail |= (bytes[i] & 0xFF) << (8 * (i - at));
         }
-        hash ^= hash >>> 13;
-        hash *= MIX;
-        return hash ^ (hash >>> 15);
+        return finished(hash, tail, at < length);
+    }
+
+    static int initial(int length) {
+        return SEED ^ length;
+    }
+
+    static int withWord(int hash, int word) {
+        int mixed = word * MIX;
+        return (hash * MIX) ^ ((mixed ^ (mixed >>> SHIFT)) * MIX);
+    }
+
+    /** The tail has the one to three bytes after the last word. */
+    static int finished(int hash, int tail, boolean hasTail) {
+        int mixed = hasTail ? (hash ^ tail) * MIX : hash;
+        mixed = (mixed ^ (mixed >>> 13)) * MIX;
+        return mixed ^ (mixed >>> 15);
     }
 }

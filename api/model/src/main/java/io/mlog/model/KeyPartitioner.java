@@ -2,7 +2,6 @@ package io.mlog.model;
 
 import java.nio.ByteBuffer;
 import java.util.Locale;
-import java.util.zip.CRC32;
 
 /**
  * The values of the topic config {@code key.partitioner}, and the partition that each gives a key.
@@ -41,13 +40,9 @@ public enum KeyPartitioner {
 
     /** The partition of the remaining bytes of {@code key}. The buffer's position is kept. */
     public int partition(ByteBuffer key, int partitions) {
-        if (this != CRC32) {
-            byte[] bytes = new byte[key.remaining()];
-            key.get(key.position(), bytes);
-            return KeyHash.partition(bytes, partitions);
-        }
-        CRC32 checksum = new CRC32();
-        checksum.update(key.duplicate());
-        return (int) (checksum.getValue() % partitions);
+        KeyPlacement placement = new KeyPlacement(this, partitions);
+        placement.begin(key.remaining());
+        placement.accept(key.duplicate());
+        return placement.partition();
     }
 }

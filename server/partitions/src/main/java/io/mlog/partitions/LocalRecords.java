@@ -16,6 +16,7 @@ import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchLimits;
 import io.mlog.records.Codec;
+import io.mlog.records.KeyCheck;
 import io.mlog.records.LoopBudget;
 import io.mlog.records.Recompression;
 import io.mlog.records.RecordsCheck;
@@ -291,13 +292,13 @@ public final class LocalRecords implements RecordService {
         PartitionSettings settings = partition.settings();
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
-        boolean keyed = settings.topic().compact();
+        KeyCheck keys = settings.keyCheck(part.partition().partition());
         Optional<BadRecords> bad =
-                RecordsCheck.produced(part.batches(), limits, keyed, nowMs, workMemory);
+                RecordsCheck.produced(part.batches(), limits, keys, nowMs, workMemory);
         OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
         return laterMs.isPresent()
                 ? RecordsCheck.produced(
-                        part.batches(), limits, keyed, laterMs.getAsLong(), workMemory)
+                        part.batches(), limits, keys, laterMs.getAsLong(), workMemory)
                 : bad;
     }
 

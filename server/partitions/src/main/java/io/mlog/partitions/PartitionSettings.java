@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchLimits;
 import io.mlog.records.Codec;
+import io.mlog.records.KeyCheck;
 import io.mlog.storage.compaction.CompactionConfig;
 import java.util.Optional;
 
@@ -13,6 +14,13 @@ public record PartitionSettings(TopicSettings topic) {
     /** How the topic is read and written by key. */
     public KeySettings keys() {
         return topic.keys();
+    }
+
+    KeyCheck keyCheck(int partition) {
+        if (!keys().hasPartitioner()) {
+            return topic.compact() ? KeyCheck.REQUIRED : KeyCheck.NONE;
+        }
+        return new KeyCheck(topic.compact(), keys().partitioner(), partition, topic.partitions());
     }
 
     BatchLimits limits(int maxBatches) {

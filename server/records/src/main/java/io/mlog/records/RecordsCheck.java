@@ -1,6 +1,7 @@
 package io.mlog.records;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPlacement;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.records.BadRecords.BadRecord;
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the records inside a producer's batches before they are appended. The records must
@@ -26,7 +28,11 @@ public final class RecordsCheck {
     private static final long NO_TIMESTAMP = -1;
 
     private final BatchLimits limits;
-    private final boolean keyed;
+    private final KeyCheck keys;
+
+    /** Null if a key may be in any partition. */
+    private final @Nullable KeyPlacement placement;
+
     private final long nowMs;
     private final Room memory;
     private final List<BadRecord> bad = new ArrayList<>(0);
@@ -36,10 +42,14 @@ public final class RecordsCheck {
     private long maxTimestampMs;
     private int maxRecordBytes;
 
-    private RecordsCheck(BatchLimits limits, boolean keyed, long nowMs, Room memory) {
+    private RecordsCheck(BatchLimits limits, KeyCheck keys, long nowMs, Room memory) {
         this.memory = memory;
         this.limits = limits;
-        this.keyed = keyed;
+        this.keys = keys;
+        this.placement =
+                keys.checksPartition()
+                        ? new KeyPlacement(keys.partitioner(), keys.partitions())
+                        : null;
         this.nowMs = nowMs;
     }
 
@@ -48,7 +58,6 @@ public final class RecordsCheck {
      * BatchCheck#produced}. Corrects the maximum timestamp in each header where it is wrong,
      * because searches by timestamp rely on it.
      *
-     * @param keyed whether every record must have a key, as in a compacted topic
      * @param nowMs the broker's clock, in ms since the epoch
      * @return the invalid records; empty if all records are valid
      * @throws MlogException INVALID_RECORD if the records do not match the header,
@@ -56,8 +65,8 @@ public final class RecordsCheck {
      *     and the errors of {@link Room#take}
      */
     public static Optional<BadRecords> produced(
-            ByteBuffer batches, BatchLimits limits, boolean keyed, long nowMs, Room memory) {
-        RecordsCheck check = new RecordsCheck(limits, keyed, nowMs, memory);
+            ByteBuffer batches, BatchLimits limits, KeyCheck keys, long nowMs, Room memory) {
+        RecordsCheck check = new RecordsCheck(limits, keys, nowMs, memory);
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
@@ -75,7 +84,8 @@ public final class RecordsCheck {
                         ? Integer.MAX_VALUE
                         : limits.maxRecordBytes();
         int i = 0;
-        int maxBytes = keyed ? RewrittenBatch.MAX_DECOMPRESSED_BYTES : MAX_DECOMPRESSED_BYTES;
+        int maxBytes =
+                keys.required() ? RewrittenBatch.MAX_DECOMPRESSED_BYTES : MAX_DECOMPRESSED_BYTES;
         try (RecordBytes bytes = RecordBytes.of(batches, at, maxBytes, memory)) {
             for (; i < records; i++) {
                 record(bytes, i, baseMs);
@@ -111,7 +121,8 @@ public final class RecordsCheck {
         if (bytes.nextVarint() != index) {
             throw new RecordFormatException("its offset delta is not " + index);
         }
-        boolean hasKey = skipField(bytes, "key", end);
+        boolean hasKey =
+                placement == null ? skipField(bytes, "key", end) : placeKey(bytes, placement, end);
         skipField(bytes, "value", end);
         for (long headers = bytes.nextVarint(); headers != 0; headers--) {
             if (headers < 0 || !skipField(bytes, "header key", end)) {
@@ -132,26 +143,46 @@ public final class RecordsCheck {
                     "it has %s bytes after decompression, more than max.decompressed.message.bytes %s"
                             .formatted(length, maxRecordBytes));
         }
-        if (keyed && !hasKey) {
+        if (keys.required() && !hasKey) {
             reject(
                     index,
                     ErrorCode.INVALID_RECORD,
                     "it has no key, which a compacted topic requires (cleanup.policy=compact)");
         }
+        if (hasKey && placement != null && placement.partition() != keys.partition()) {
+            // Only the reported records are worth a formatted text.
+            String reason =
+                    bad.size() < MAX_REPORTED_RECORDS ? keys.misplaced(placement.partition()) : "";
+            reject(index, ErrorCode.INVALID_RECORD, reason);
+        }
         timestamp(index, baseMs, delta);
     }
 
+    private static boolean placeKey(RecordBytes bytes, KeyPlacement placement, long end) {
+        long length = fieldLength(bytes, "key", end);
+        if (length >= 0) {
+            placement.begin((int) length);
+            bytes.pass((int) length, placement);
+        }
+        return length >= 0;
+    }
+
     private static boolean skipField(RecordBytes bytes, String field, long end) {
+        long length = fieldLength(bytes, field, end);
+        if (length > 0) {
+            bytes.skip((int) length);
+        }
+        return length >= 0;
+    }
+
+    private static long fieldLength(RecordBytes bytes, String field, long end) {
         long length = bytes.nextVarint();
         if (length > end - bytes.position()) {
             throw new RecordFormatException(
                     "its %s has length %s, with only %s remaining"
                             .formatted(field, length, Plural.of(end - bytes.position(), "byte")));
         }
-        if (length > 0) {
-            bytes.skip((int) length);
-        }
-        return length >= 0;
+        return length;
     }
 
     private void timestamp(int index, long baseMs, long delta) {

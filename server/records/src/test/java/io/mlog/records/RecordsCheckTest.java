@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.MlogException;
 import io.mlog.records.BadRecords.BadRecord;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -23,7 +25,7 @@ class RecordsCheckTest {
             new BatchLimits(1 << 24, 9, Integer.MAX_VALUE, 86_400_000, 3_600_000);
 
     private static Optional<BadRecords> check(ByteBuffer batches) {
-        return RecordsCheck.produced(batches, LIMITS, false, NOW_MS, Room.UNSHARED);
+        return RecordsCheck.produced(batches, LIMITS, KeyCheck.NONE, NOW_MS, Room.UNSHARED);
     }
 
     private static ByteBuffer keyed(Codec codec, @Nullable String... keys) {
@@ -130,7 +132,11 @@ class RecordsCheckTest {
     private static boolean isAccepted(ByteBuffer batch) {
         try {
             RecordsCheck.produced(
-                    batch, BatchLimits.anyTimestamp(1 << 20, 1), false, NOW_MS, Room.UNSHARED);
+                    batch,
+                    BatchLimits.anyTimestamp(1 << 20, 1),
+                    KeyCheck.NONE,
+                    NOW_MS,
+                    Room.UNSHARED);
             return true;
         } catch (MlogException e) {
             return false;
@@ -183,17 +189,54 @@ class RecordsCheckTest {
         ByteBuffer batch = keyed(codec, "a", null, "", null);
         assertThat(check(batch)).isEmpty();
         BadRecords bad =
-                RecordsCheck.produced(batch, LIMITS, true, NOW_MS, Room.UNSHARED).orElseThrow();
+                RecordsCheck.produced(batch, LIMITS, KeyCheck.REQUIRED, NOW_MS, Room.UNSHARED)
+                        .orElseThrow();
         assertThat(bad.code()).isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(bad.records()).extracting(BadRecord::index).containsExactly(1, 3);
         assertThat(bad.message()).contains("record 1: it has no key");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Codec.class)
+    void keysOfOtherPartitionsAreNamedWithTheSettingThatPlacesThem(Codec codec) {
+        // The long keys span several windows of the decompressor.
+        Random random = new Random(1);
+        @Nullable String[] keys = new @Nullable String[60];
+        for (int i = 1; i < keys.length; i++) {
+            keys[i] = Long.toString(random.nextLong()).repeat(i % 10 == 0 ? 7001 : i - 1);
+        }
+        ByteBuffer batch = keyed(codec, keys);
+
+        for (KeyPartitioner partitioner : List.of(KeyPartitioner.MURMUR2, KeyPartitioner.CRC32)) {
+            KeyCheck check = new KeyCheck(false, partitioner, 1, 3);
+            BadRecords bad =
+                    RecordsCheck.produced(batch, LIMITS, check, NOW_MS, Room.UNSHARED)
+                            .orElseThrow();
+
+            List<Integer> misplaced = new ArrayList<>();
+            for (int i = 0; i < keys.length; i++) {
+                String key = keys[i];
+                if (key != null && partitioner.partition(key.getBytes(UTF_8), 3) != 1) {
+                    misplaced.add(i);
+                }
+            }
+            assertThat(bad.code()).isEqualTo(ErrorCode.INVALID_RECORD);
+            assertThat(bad.records()).extracting(BadRecord::index).isEqualTo(misplaced);
+            assertThat(bad.message())
+                    .contains(
+                            partitioner == KeyPartitioner.CRC32
+                                    ? "partitioner=consistent;"
+                                    : "partitioner=murmur2_random;",
+                            "partitioner.class");
+        }
     }
 
     @Test
     void noMoreThanAThousandAreNamed() {
         ByteBuffer batch = keyed(Codec.LZ4, new @Nullable String[2500]);
         BadRecords bad =
-                RecordsCheck.produced(batch, LIMITS, true, NOW_MS, Room.UNSHARED).orElseThrow();
+                RecordsCheck.produced(batch, LIMITS, KeyCheck.REQUIRED, NOW_MS, Room.UNSHARED)
+                        .orElseThrow();
         assertThat(bad.records()).hasSize(1000);
         assertThat(bad.message()).startsWith("2500 of 2500 records");
     }
@@ -203,7 +246,9 @@ class RecordsCheckTest {
         ByteBuffer batch = keyed(Codec.ZSTD, "a".repeat(65 << 20));
         assertThat(batch.remaining()).isLessThan(1 << 20);
         assertThat(check(batch)).isEmpty();
-        assertThatThrownBy(() -> RecordsCheck.produced(batch, LIMITS, true, NOW_MS, Room.UNSHARED))
+        assertThatThrownBy(() ->
+                        RecordsCheck.produced(
+                                batch, LIMITS, KeyCheck.REQUIRED, NOW_MS, Room.UNSHARED))
                 .asInstanceOf(type(MlogException.class))
                 .extracting(MlogException::code)
                 .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
