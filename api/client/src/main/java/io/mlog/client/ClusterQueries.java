@@ -90,7 +90,8 @@ public final class ClusterQueries {
                                         .flatMap(answer -> atLeader(partition, answer))
                                         .orElseGet(() -> elsewhere.apply(partition)))
                         .toList(),
-                first.link());
+                first.link(),
+                first.keyPartitioner());
     }
 
     private static Optional<DescribeTopic.Partition> atLeader(

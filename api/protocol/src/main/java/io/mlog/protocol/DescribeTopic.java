@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.HostPort;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.Operation;
 import io.mlog.model.TopicId;
@@ -34,6 +35,8 @@ public final class DescribeTopic {
      * @param configs every effective configuration value, by name
      * @param partitions by index: element i is partition i
      * @param link empty unless the topic is part of a cluster link
+     * @param keyPartitioner the {@code key.partitioner} that the leaders enforce, also for a caller
+     *     that may not see the configs; empty if they accept a key in any partition
      */
     public record Response(
             String topic,
@@ -41,11 +44,32 @@ public final class DescribeTopic {
             int replicas,
             List<Config> configs,
             List<Partition> partitions,
-            Optional<Link> link)
+            Optional<Link> link,
+            Optional<String> keyPartitioner)
             implements RpcResponse {
         public Response {
             configs = List.copyOf(configs);
             partitions = List.copyOf(partitions);
+        }
+
+        /** A topic without a partitioner. */
+        public Response(
+                String topic,
+                TopicId topicId,
+                int replicas,
+                List<Config> configs,
+                List<Partition> partitions,
+                Optional<Link> link) {
+            this(topic, topicId, replicas, configs, partitions, link, Optional.empty());
+        }
+
+        /**
+         * Chooses the partition of a key.
+         *
+         * @hidden For mlog's own modules.
+         */
+        public KeyPartitioner partitioner() {
+            return keyPartitioner.map(KeyPartitioner::of).orElse(KeyPartitioner.ANY);
         }
     }
 

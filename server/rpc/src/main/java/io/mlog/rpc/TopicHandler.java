@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.ReplicaLog;
@@ -210,7 +211,10 @@ final class TopicHandler {
                 topic.partitions().stream()
                         .map(partition -> partition(topic.name(), partition, nodes))
                         .toList(),
-                TopicLink.of(services.topics().metadata().links(), topic.id()));
+                TopicLink.of(services.topics().metadata().links(), topic.id()),
+                Optional.of(KeySettings.of(services.topics().metadata(), topic))
+                        .filter(KeySettings::hasPartitioner)
+                        .map(keys -> keys.partitioner().configValue()));
     }
 
     private static DescribeTopic.Config config(ConfigEntry entry) {
