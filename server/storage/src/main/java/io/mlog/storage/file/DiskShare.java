@@ -71,6 +71,11 @@ public final class DiskShare {
         return disk.usableBytes() - keptByCompaction >= bytes;
     }
 
+    /** Whether {@code bytes} more fit into this share; reserves nothing. */
+    public boolean fits(long bytes) throws IOException {
+        return disk.usableBytes() - keptBytes >= bytes;
+    }
+
     /** Reserves {@code bytes}, or returns false. */
     public boolean take(long bytes, long nowMs) {
         if (!full && disk.take(bytes) >= keptBytes) {

@@ -22,6 +22,7 @@ public enum FileKind {
     KEPT_STATE(21),
     DEFERRED_LOGS(22),
     TRUSTED_TIME(23),
+    RUN(24),
     FORMER_ENDS(30);
 
     private final short id;

@@ -82,6 +82,7 @@ final class CheckpointDump {
             case KEPT_STATE -> "kept state";
             case DEFERRED_LOGS -> "deferred logs";
             case TRUSTED_TIME -> "trusted time";
+            case RUN -> "header of a key index run";
         };
     }
 
@@ -105,6 +106,7 @@ final class CheckpointDump {
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
             case JOURNAL_STATE -> journalState(JournalState.read(store, file));
             case TRUSTED_TIME -> trustedTime(TrustedTimeFile.decode(body));
+            case RUN -> {} // A whole run is recognized by its name.
             case KEPT_STATE -> keptState(KeptState.decode(body));
             case DEFERRED_LOGS ->
                     DeferredLogsFile.names(store, file)

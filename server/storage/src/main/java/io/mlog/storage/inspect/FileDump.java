@@ -5,12 +5,14 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.journal.JournalDirectory;
 import io.mlog.storage.recovery.SegmentOpener;
+import io.mlog.storage.runs.Run;
 import io.mlog.storage.segment.IndexEntries;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -76,6 +78,11 @@ public final class FileDump {
         }
         if (name.endsWith(SegmentFiles.TIME_INDEX)) {
             return timeIndex(file);
+        }
+        if (Run.isRun(file)) {
+            Optional<Damage> corruption = RunCheck.of(store, file, sink);
+            corruption.ifPresent(found -> sink.accept(damage(found)));
+            return corruption.isPresent() ? 1 : 0;
         }
         new CheckpointDump(store, producers, contents, sink).run(file);
         return 0;

@@ -13,6 +13,7 @@ import io.mlog.storage.recovery.FirstSegmentMark;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.recovery.UnfinishedSwaps;
+import io.mlog.storage.runs.Run;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.SegmentFiles;
@@ -66,6 +67,8 @@ final class PartitionCheck {
         for (Path file : files) {
             if (snapshotOffset(file).isPresent()) {
                 snapshots.add(file);
+            } else if (Run.isRun(file)) {
+                RunCheck.of(store, file, null).ifPresent(report::finding);
             }
         }
         PartitionName name = name();

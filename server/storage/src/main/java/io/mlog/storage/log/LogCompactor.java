@@ -157,7 +157,13 @@ final class LogCompactor implements CompactedLog {
             cleaned = cleaned.endingAt(written.baseOffset());
             uncleanable = null;
         }
-        return swap.swap(old, written, keepOld);
+        boolean[] swapped = {false};
+        log.runs()
+                .replacing(
+                        written.baseOffset(),
+                        written.end().offset(),
+                        () -> swapped[0] = swap.swap(old, written, keepOld));
+        return swapped[0];
     }
 
     private synchronized boolean beginRun() {

@@ -166,6 +166,7 @@ public final class LogLifecycle {
     }
 
     private void shutDown(ErrorCode code, String message) {
+        log.runs().close();
         log.segments().closed().lock();
         try {
             flush.exclusively(() -> {

@@ -6,6 +6,7 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.recovery.FirstSegmentMark;
+import io.mlog.storage.runs.RunSet;
 import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
@@ -29,6 +30,7 @@ final class LogState {
     private final KeptSegments kept;
     private final SegmentSearch search;
     private final FirstSegmentMark mark;
+    private final RunSet runs;
     private volatile LeaderEpochs epochs;
     private volatile long startOffset;
     private volatile Supplier<OptionalLong> correctedClockMs = OptionalLong::empty;
@@ -38,7 +40,8 @@ final class LogState {
             List<Segment> segments,
             LeaderEpochs epochs,
             long startOffset,
-            FirstSegmentMark mark) {
+            FirstSegmentMark mark,
+            boolean hasRuns) {
         this.context = context;
         this.health = new LogHealth(context.topicPartition(), context.unsound());
         this.segments = new LogSegments(segments);
@@ -47,6 +50,7 @@ final class LogState {
         this.dropped = new DroppedSegments(context, moveMark);
         this.kept = new KeptSegments(context, startOffset, moveMark);
         this.search = new SegmentSearch(context.buffers());
+        this.runs = new RunSet(context, segments.getLast().end().offset(), hasRuns);
         this.epochs = epochs;
         this.startOffset = startOffset;
     }
@@ -138,6 +142,10 @@ final class LogState {
 
     KeptSegments kept() {
         return kept;
+    }
+
+    RunSet runs() {
+        return runs;
     }
 
     SegmentSearch search() {

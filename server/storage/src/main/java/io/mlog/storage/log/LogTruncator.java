@@ -150,15 +150,21 @@ final class LogTruncator {
                             ? end
                             : log.search().locate(segment, offset, segment.boundaries(), end);
             long largest = log.search().maxTimestamp(segment, cut);
-            endWith(list, kept, cut);
-            for (int i = list.length - 1; i > kept; i--) {
-                log.dropped().add(list[i]);
-            }
-            segment.truncate(cut, largest);
-            log.written(segment);
-            makeCutDurable(segment, list.length > kept + 1);
-            log.endAt(cut.offset());
-            flush.markDirectoryDirty();
+            log.runs()
+                    .replacing(
+                            cut.offset(),
+                            Long.MAX_VALUE,
+                            () -> {
+                                endWith(list, kept, cut);
+                                for (int i = list.length - 1; i > kept; i--) {
+                                    log.dropped().add(list[i]);
+                                }
+                                segment.truncate(cut, largest);
+                                log.written(segment);
+                                makeCutDurable(segment, list.length > kept + 1);
+                                log.endAt(cut.offset());
+                                flush.markDirectoryDirty();
+                            });
         } catch (CorruptBatchException e) {
             throw log.health().damaged(e.damage());
         }
@@ -186,6 +192,10 @@ final class LogTruncator {
     }
 
     private void restart(long offset, boolean keep) throws IOException {
+        log.runs().replacing(0, Long.MAX_VALUE, () -> replaceSegments(offset, keep));
+    }
+
+    private void replaceSegments(long offset, boolean keep) throws IOException {
         boolean shortened = dropSegmentsFrom(offset, keep);
         Segment[] list = log.segments().list();
         LogPosition flushed = flush.flushed();

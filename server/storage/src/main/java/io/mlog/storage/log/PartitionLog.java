@@ -19,6 +19,8 @@ import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.LogRecovery;
+import io.mlog.storage.runs.Run;
+import io.mlog.storage.runs.RunSet;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.FoundBatch;
 import io.mlog.storage.segment.LeaderEpochs;
@@ -82,7 +84,8 @@ public final class PartitionLog {
                         recovered.segments(),
                         recovered.epochs(),
                         recovered.logStartOffset(),
-                        recovered.mark());
+                        recovered.mark(),
+                        recovered.files().stream().anyMatch(Run::isRun));
         this.producers = producers;
         this.snapshots = snapshots;
         Segment active = log.segments().active();
@@ -757,6 +760,11 @@ public final class PartitionLog {
     public void scrubAll(int stepBytes, LongConsumer progress) {
         new LogScrubber(log, reader, flush, lifecycle::persistIndexes)
                 .scrubAll(stepBytes, progress);
+    }
+
+    /** The files of the key index. */
+    public RunSet runs() {
+        return log.runs();
     }
 
     /** Repairs this log, and reads it for the repair of other replicas. */
