@@ -60,6 +60,8 @@ public enum FindingCause {
     AMBIGUOUS_SUBJECT,
     DATA_KEPT,
     RETENTION_GRACE,
+    KEY_INDEX_INCOMPLETE,
+    MISPLACED_RECORDS,
 
     // Consumer groups
     BEHIND,

@@ -17,6 +17,7 @@ import io.mlog.broker.findings.FindingMetrics;
 import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.history.History;
 import io.mlog.broker.http.Readiness;
+import io.mlog.broker.keys.KeyIndexing;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.MinimumVersion;
@@ -79,6 +80,7 @@ import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
 import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.partitions.flush.JournalFlusher;
+import io.mlog.partitions.keys.KeyIndexes;
 import io.mlog.rpc.RepairService;
 import io.mlog.schemas.feature.LazyRegistry;
 import io.mlog.services.Feature;
@@ -367,6 +369,7 @@ final class BrokerStart {
         features.add(new BrokerTransactions(broker, groups, producerIds::next));
         features.add(new Balancing(broker, PartitionMemory::replicaRoom));
         BrokerTiering.features(broker).forEach(features::add);
+        features.add(new KeyIndexing(broker, random::nextLong));
         features.add(new BatchSizeReport(broker::config, broker.memory().buffers()));
         features.add(new PeerSettings(broker, topicDefaults));
     }
@@ -591,7 +594,8 @@ final class BrokerStart {
                         features.service(Replication.class).followers(),
                         features.service(Enlister.class),
                         features.service(RemoteTier.class),
-                        broker.clock());
+                        broker.clock(),
+                        features.service(KeyIndexes.class));
         Reconciler reconciler;
         try (recovery) {
             reconciler =

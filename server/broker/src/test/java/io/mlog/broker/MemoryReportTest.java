@@ -41,7 +41,14 @@ final class MemoryReportTest {
 
     @ParameterizedTest
     @EnumSource(
-            names = {"FETCH_SESSIONS", "COMPACTION", "HISTORY", "REMOTE_INDEXES", "APPEND_BUFFER"})
+            names = {
+                "FETCH_SESSIONS",
+                "COMPACTION",
+                "HISTORY",
+                "REMOTE_INDEXES",
+                "APPEND_BUFFER",
+                "KEY_INDEX"
+            })
     void aFullCacheHasNoFindingAndNoAlert(MemoryKind kind) throws IOException {
         budget.add(kind, budget.shareBytes(kind));
 

@@ -25,16 +25,22 @@ final class CommittedEnd implements AdvanceListener {
 
     /** Completes once it is committed, at the latest after half a second; never fails. */
     static CompletableFuture<Void> reached(Partition partition, Timer timer) {
-        CommittedEnd wait = new CommittedEnd(partition, partition.log().logEndOffset());
+        return reached(partition, partition.log().logEndOffset(), timer, PATIENCE_MS);
+    }
+
+    /** The same for the offsets below {@code end}, with another timeout. */
+    static CompletableFuture<Void> reached(
+            Partition partition, long end, Timer timer, long timeoutMs) {
+        CommittedEnd wait = new CommittedEnd(partition, end);
         if (!wait.isOver()) {
-            wait.begin(timer);
+            wait.begin(timer, timeoutMs);
         }
         return wait.reached;
     }
 
-    private void begin(Timer timer) {
+    private void begin(Timer timer, long timeoutMs) {
         synchronized (this) {
-            timeout = timer.after(PATIENCE_MS, this::end);
+            timeout = timer.after(timeoutMs, this::end);
         }
         advanced();
     }

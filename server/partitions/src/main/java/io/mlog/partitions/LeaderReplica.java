@@ -16,6 +16,7 @@ import io.mlog.core.replication.SlowDisks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.partitions.keys.KeyIndex;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchStamp;
 import io.mlog.records.GapBatch;
@@ -370,6 +371,10 @@ final class LeaderReplica implements Role {
             throw failure;
         }
         long endOffset = replica.log().logEndOffset();
+        KeyIndex keys = replica.keys();
+        if (keys != null) {
+            keys.appended(batches, at);
+        }
         if (idempotent) {
             admission.appended(batches, at, origin, now);
         }

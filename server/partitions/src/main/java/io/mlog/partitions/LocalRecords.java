@@ -11,6 +11,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.Prefetchable;
+import io.mlog.partitions.keys.LocalKeys;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
@@ -21,6 +22,7 @@ import io.mlog.records.LoopBudget;
 import io.mlog.records.Recompression;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.Room;
+import io.mlog.services.keys.KeyService;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.UserParts;
 import io.mlog.services.memory.WorkMemory;
@@ -447,6 +449,11 @@ public final class LocalRecords implements RecordService {
         } catch (RejectedExecutionException full) {
             read.run();
         }
+    }
+
+    @Override
+    public KeyService keys() {
+        return new LocalKeys(name -> partitionOrThrow(name).keys(), scans);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.Prefetchable;
+import io.mlog.partitions.keys.KeyIndex;
 import io.mlog.services.records.LogSummary;
 import io.mlog.services.records.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
@@ -69,6 +70,7 @@ public final class Partition implements FetchTarget, Prefetchable {
         if (tiered().isReadable(tiered().remote())) {
             log.producerBase().recover();
         }
+        IndexedReplica.followConfig(this, replica);
     }
 
     @Override
@@ -111,6 +113,11 @@ public final class Partition implements FetchTarget, Prefetchable {
         return writer;
     }
 
+    /** Null unless the topic has a key index, or has had one. */
+    public @Nullable KeyIndex keys() {
+        return replica.keys();
+    }
+
     /** The repair of a corrupt log. */
     public ReplicaRepair repair() {
         return replica.repair();
@@ -141,6 +148,7 @@ public final class Partition implements FetchTarget, Prefetchable {
     public void update(PartitionSettings settings, LogConfig logConfig) {
         replica.locked(() -> {
             replica.settings(settings);
+            IndexedReplica.followConfig(this, replica);
             replica.log().updateConfig(logConfig);
             replica.flushUnlessDurable();
             if (replica.role() instanceof LeaderReplica leader) {

@@ -4,8 +4,10 @@ import io.mlog.core.clock.DeletionClock;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.partitions.flush.Flusher;
+import io.mlog.partitions.keys.KeyIndexes;
 import io.mlog.services.runtime.Timer;
 import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The shared services of all partitions of a broker.
@@ -14,6 +16,7 @@ import java.time.InstantSource;
  * @param isrLimits how far behind this broker's followers may be
  * @param proposals receives the ISR proposals of leaders
  * @param followers called when a follower may fetch
+ * @param keyIndexes null for partitions outside a broker, which then have no key index
  */
 public record PartitionContext(
         IsrMember self,
@@ -25,7 +28,8 @@ public record PartitionContext(
         FollowerListener followers,
         Enlister enlister,
         RemoteTier remote,
-        DeletionClock deletionClock) {
+        DeletionClock deletionClock,
+        @Nullable KeyIndexes keyIndexes) {
 
     /** For a clock that needs no confirmation. */
     public PartitionContext(
@@ -48,7 +52,8 @@ public record PartitionContext(
                 followers,
                 enlister,
                 remote,
-                DeletionClock.UNCHECKED);
+                DeletionClock.UNCHECKED,
+                null);
     }
 
     /** Without a remote store. */

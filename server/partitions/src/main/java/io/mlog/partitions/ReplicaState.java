@@ -11,6 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.keys.KeyIndex;
 import io.mlog.services.records.PartitionWatchers;
 import io.mlog.services.runtime.WakeUps;
 import io.mlog.storage.log.PartitionLog;
@@ -66,6 +67,7 @@ final class ReplicaState {
     private volatile LinkView link = LinkView.Writable.UNLINKED;
     private volatile @Nullable Undeletion undeletion;
     private volatile @Nullable Runnable changeListener;
+    private volatile @Nullable KeyIndex keys;
     private volatile boolean isInSyncOrEligible;
     private volatile long readableEnd;
     private volatile long stableEnd;
@@ -473,6 +475,15 @@ final class ReplicaState {
         return settings.topic().flush() == Durability.GROUP;
     }
 
+    /** Null unless the topic has a key index, or has had one. Any thread. */
+    @Nullable KeyIndex keys() {
+        return keys;
+    }
+
+    void keys(KeyIndex created) {
+        keys = created;
+    }
+
     /** Whether all records of the log are as durable as the topic requires. */
     boolean isDurable() {
         return !flushesBeforeCommit() || log.flushedOffset() >= log.logEndOffset();
@@ -575,6 +586,10 @@ final class ReplicaState {
         stableEnd = stable;
         readableEnd = value;
         publishedHighWatermark = published;
+        KeyIndex index = keys;
+        if (index != null) {
+            index.committed(value);
+        }
         changed();
         // A fetch that follows a producer's acknowledgement must find the partition marked as
         // changed.

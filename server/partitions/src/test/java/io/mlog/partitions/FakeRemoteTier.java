@@ -7,25 +7,36 @@ import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.records.AbortedTransaction;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.RecordsSlice;
+import io.mlog.storage.log.StableReader;
 import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** One remote log in memory, for replicas that restart or rebuild. Consumers cannot read it. */
+/** One remote log in memory. A batch can be read once {@link #work} has downloaded it. */
 final class FakeRemoteTier implements RemoteTier {
     private final List<ByteBuffer> batches = new ArrayList<>();
     private final ProducerStates producers = new ProducerStates(100, 86_400_000);
     private final List<Runnable> background = new ArrayList<>();
+    private final Set<AbortedTransaction> aborted = new HashSet<>();
     private RemoteLog remote = RemoteLog.NONE;
+
+    /** The base offsets of the batches that were downloaded. */
+    final Set<Long> cached = new HashSet<>();
 
     /** The store has lost the objects from this offset on. */
     long missingFrom = Long.MAX_VALUE;
@@ -42,7 +53,9 @@ final class FakeRemoteTier implements RemoteTier {
     /** Adds the leader's batches below {@code endOffset}. */
     void upload(Node leader, long endOffset) {
         for (long next = remote.end(); next < endOffset; next = remote.end()) {
-            ByteBuffer batch = Node.bytes(leader.partition.log().read(next, 1, endOffset, true));
+            StableReader.Read read = leader.partition.tiered().readLocal(next, 1, endOffset);
+            ByteBuffer batch = Node.bytes(read.records());
+            aborted.addAll(read.aborted());
             batches.add(batch);
             new ReplayedProducers(producers, leader.time).replay(batch, 0);
             int epoch = BatchHeader.leaderEpoch(batch, 0);
@@ -158,7 +171,51 @@ final class FakeRemoteTier implements RemoteTier {
 
     @Override
     public Read read(Range range, Runnable wake) {
-        throw new UnsupportedOperationException();
+        ByteBuffer batch =
+                batches.stream()
+                        .filter(each -> BatchHeader.lastOffset(each, 0) >= range.offset())
+                        .findFirst()
+                        .orElseThrow();
+        long baseOffset = BatchHeader.baseOffset(batch, 0);
+        if (baseOffset >= missingFrom) {
+            return new Read.Failed("the object is missing");
+        }
+        if (cached.contains(baseOffset)) {
+            return new Read.Ready(new HeapSlice(batch), List.copyOf(aborted));
+        }
+        background.add(() -> {
+            cached.add(baseOffset);
+            wake.run();
+        });
+        return new Read.Pending();
+    }
+
+    private record HeapSlice(ByteBuffer bytes) implements RecordsSlice {
+        @Override
+        public int sizeBytes() {
+            return bytes.limit();
+        }
+
+        @Override
+        public @Nullable FileChannel fileChannel() {
+            return null;
+        }
+
+        @Override
+        public long filePosition() {
+            return 0;
+        }
+
+        @Override
+        public void read(int from, ByteBuffer target) {
+            target.put(bytes.slice(from, Math.min(target.remaining(), sizeBytes() - from)));
+        }
+
+        @Override
+        public void load() {}
+
+        @Override
+        public void release() {}
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mlog.partitions;
 
 import io.mlog.core.clock.DeletionClock;
+import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.metadata.image.TopicSettings.Compaction;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.HighWatermark.Durability;
@@ -16,6 +17,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.FlushTarget;
+import io.mlog.partitions.keys.KeyIndexes;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
@@ -53,7 +55,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +106,15 @@ final class Node implements AutoCloseable {
     LogConfig config = LogConfig.DEFAULT;
     MemoryFileStore disk;
     Partition partition;
+
+    /** The result of the check whether this broker still leads. */
+    CompletableFuture<Void> leadership = CompletableFuture.completedFuture(null);
+
+    final MemoryBudget memory = MemoryBudget.ofWholeHeap();
+    final KeyIndexes keyIndexes;
+
+    private final Deque<Runnable> indexWork = new ArrayDeque<>();
+    private @Nullable TopicSettings configured;
     private final Random random;
     private final RemoteTier tier;
     private boolean compacted;
@@ -117,8 +130,15 @@ final class Node implements AutoCloseable {
         this.time = time;
         this.boot = id * 10L;
         this.random = new Random(id);
-        this.records =
-                new LocalRecords(hosted, time, Runnable::run, time, MemoryBudget.ofWholeHeap());
+        this.records = new LocalRecords(hosted, time, Runnable::run, time, memory);
+        this.keyIndexes =
+                new KeyIndexes(
+                        indexWork::add,
+                        indexWork::add,
+                        time,
+                        memory,
+                        new Random(id)::nextLong,
+                        (_, _, _) -> leadership);
         this.disk = new MemoryFileStore(time::millis);
         this.directory = openDirectory();
         ProducerStates producers = new ProducerStates(100, 86_400_000);
@@ -194,12 +214,31 @@ final class Node implements AutoCloseable {
                                                 ? OptionalLong.empty()
                                                 : OptionalLong.of(stampMs(time.millis()));
                                     }
-                                }));
+                                },
+                                keyIndexes));
         hosted.add(opened);
         return opened;
     }
 
+    /** Replaces the topic's configs, also for later restarts. */
+    void configure(TopicSettings topic) {
+        configured = topic;
+        partition.update(settings(), config);
+    }
+
+    /** Runs the waiting background work of the key index, and returns whether there was any. */
+    boolean index() {
+        boolean waiting = !indexWork.isEmpty();
+        while (!indexWork.isEmpty()) {
+            indexWork.remove().run();
+        }
+        return waiting;
+    }
+
     private PartitionSettings settings() {
+        if (configured != null) {
+            return new PartitionSettings(configured);
+        }
         return new PartitionSettings(
                 compacted
                         ? TestSettings.compacted(durability, EAGER)

@@ -155,6 +155,24 @@ public final class RawRecords implements AutoCloseable {
         return hasValue;
     }
 
+    /**
+     * Skips the present record's key and value, and returns the number of its headers. Read each
+     * header with two calls of {@link #readHeaderField}.
+     */
+    public int readHeaderCount() {
+        var _ = hasValue();
+        try {
+            return bytes.nextInt();
+        } catch (RecordFormatException e) {
+            throw corrupt(e);
+        }
+    }
+
+    /** As {@link #readKey}, for the name or the value of the next header. */
+    public boolean readHeaderField(Consumer<ByteBuffer> pieces) {
+        return readField("header", pieces);
+    }
+
     private boolean readField(String field, Consumer<ByteBuffer> pieces) {
         try {
             fieldsRead++;

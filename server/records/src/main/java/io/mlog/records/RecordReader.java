@@ -55,6 +55,13 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
         return new RecordReader(RawRecords.open(buffer, at, maxDecompressedBytes, room), room);
     }
 
+    /** As {@link #open}, for a batch whose length and checksum the caller has just verified. */
+    public static RecordReader openVerified(
+            ByteBuffer buffer, int at, int maxDecompressedBytes, Room room) {
+        return new RecordReader(
+                RawRecords.openVerified(buffer, at, maxDecompressedBytes, room), room);
+    }
+
     @Override
     public boolean hasNext() {
         return peeked || records.hasNext();

@@ -220,7 +220,8 @@ final class BrokerLife {
                         fetchers,
                         new CoordinatorQuestions(coordination, coordinator),
                         remote,
-                        deletions);
+                        deletions,
+                        null);
         this.records =
                 new FencingRecordService(
                         new LocalRecords(

@@ -27,7 +27,8 @@ final class ClusterFindings {
             Comparator.comparing(Diagnosis::finding, WEIGHTIEST_FIRST);
 
     /** Each leader counts its own partitions for these; for the others every node counts all. */
-    private static final Set<String> OF_LEADERS = Set.of("DAMAGED_LOG", "OPEN_TRANSACTION");
+    private static final Set<String> OF_LEADERS =
+            Set.of("DAMAGED_LOG", "OPEN_TRANSACTION", "MISPLACED_RECORDS");
 
     /** What others see of a broker; when it says itself what is wrong, that is the cause. */
     private static final Set<String> SYMPTOMS = Set.of("BROKER_AWAY", "BROKER_BEHIND");

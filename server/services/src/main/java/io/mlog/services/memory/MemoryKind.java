@@ -39,6 +39,9 @@ public enum MemoryKind {
     /** Small appends that wait for one large write. Without memory, each is written at once. */
     APPEND_BUFFER(0, "buffered appends", "send larger batches"),
 
+    /** The recent entries of key indexes. Without memory, they are written to disk sooner. */
+    KEY_INDEX(0, "recent entries of key indexes", "index fewer partitions"),
+
     /** The table of {@code mlog clients}. Without memory, it lists fewer clients. */
     CLIENTS(0, "the table of clients", "run fewer clients"),
 

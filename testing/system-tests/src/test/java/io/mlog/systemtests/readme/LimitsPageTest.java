@@ -106,6 +106,8 @@ final class LimitsPageTest {
                     "The console's idle charts are evicted. Then a new chart is not recorded, unless replacing an active one evens out the memory of topics and groups.";
             case REMOTE_INDEXES -> "Indexes and cached chunks of the remote store are evicted.";
             case APPEND_BUFFER -> "Small appends are written to their segments one by one.";
+            case KEY_INDEX ->
+                    "The recent entries of the least recently read partitions are written to disk and dropped.";
             case CLIENTS ->
                     "The table borrows up to "
                             + figure("MiB", "ClientTable.MAX_BYTES")

@@ -1,0 +1,183 @@
+package io.mlog.partitions.keys;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.records.HandOffException;
+import io.mlog.records.LogRecord;
+import io.mlog.records.LoopBudget;
+import io.mlog.records.Room;
+import io.mlog.services.keys.KeyPage;
+import io.mlog.services.keys.KeyRange;
+import io.mlog.services.keys.KeyService;
+import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.runtime.Retry;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the reads by key of this broker's partitions. A read that cannot finish is repeated after
+ * a delay, so no thread waits for a download, a transaction or the index. Any thread.
+ */
+public final class LocalKeys implements KeyService {
+    /**
+     * A producer's commit returns before the partition has its marker. A read waits this long for
+     * the marker, and then takes the transaction as open.
+     */
+    static final long MARKER_WAIT_MS = 500;
+
+    /** A merge, or a short run that is missing, must not cause an error. */
+    static final long INDEX_WAIT_MS = 500;
+
+    private static final long DOWNLOAD_WAIT_MS = 10_000;
+    private static final long MEMORY_WAIT_MS = 5000;
+    private static final Retry RETRY = new Retry(2, 100);
+
+    private final Function<TopicPartition, @Nullable KeyIndex> indexes;
+    private final Executor scans;
+
+    /**
+     * @param indexes returns null for a partition without an index, and throws {@link
+     *     MlogException} for one that is not hosted here
+     * @param scans runs the work that may wait for the disk
+     */
+    public LocalKeys(Function<TopicPartition, @Nullable KeyIndex> indexes, Executor scans) {
+        this.indexes = indexes;
+        this.scans = scans;
+    }
+
+    @Override
+    public CompletableFuture<Optional<LogRecord>> latest(
+            TopicPartition partition, ByteBuffer key, @Nullable LoopBudget budget) {
+        return read(partition, reader -> reader.latest(Term.key(key)), LOG_END, budget);
+    }
+
+    @Override
+    public CompletableFuture<KeyPage> history(
+            TopicPartition partition, ByteBuffer key, KeyRange range, boolean newestFirst) {
+        return read(
+                partition,
+                reader -> new PageReader(reader, range).history(Term.key(key), newestFirst),
+                range.endOffset(),
+                null);
+    }
+
+    @Override
+    public CompletableFuture<KeyPage> current(TopicPartition partition, KeyRange range) {
+        return read(
+                partition,
+                reader -> new PageReader(reader, range).current(),
+                range.endOffset() == LOG_END ? LOG_END : 0,
+                null);
+    }
+
+    @Override
+    public CompletableFuture<Long> misplaced(TopicPartition partition) {
+        return read(partition, reader -> reader.count(SortKeys.MISPLACED), 0, null);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayHaveSchemaKeys(TopicPartition partition) {
+        return read(partition, reader -> reader.count(SortKeys.SCHEMA_KEY) > 0, 0, null);
+    }
+
+    /** The read waits for the transactions that it meets below {@code awaitedEnd}. */
+    private <T> CompletableFuture<T> read(
+            TopicPartition partition,
+            Function<KeyReader, T> query,
+            long awaitedEnd,
+            @Nullable LoopBudget budget) {
+        try {
+            KeyIndex index = indexes.apply(partition);
+            if (index == null) {
+                throw KeyIndex.disabled(partition);
+            }
+            long end = Math.min(awaitedEnd, index.log().local().logEndOffset());
+            return new Read<>(index, query, end).start(budget);
+        } catch (MlogException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    private record Result<T>(
+            T value, ReadPosition position, long requiredOffset, long firstOpenOffset) {}
+
+    /** One call of the service, with all its attempts. */
+    private final class Read<T> {
+        private final KeyIndex index;
+        private final Function<KeyReader, T> query;
+        private final long awaitedEnd;
+
+        Read(KeyIndex index, Function<KeyReader, T> query, long awaitedEnd) {
+            this.index = index;
+            this.query = query;
+            this.awaitedEnd = awaitedEnd;
+        }
+
+        CompletableFuture<T> start(@Nullable LoopBudget budget) {
+            Result<T> cached = budget == null ? null : onEventLoop(budget);
+            return cached != null && !shouldRetry(cached, null, 0)
+                    ? confirmed(cached)
+                    : RETRY.run(index.shared().timer(), this::onScanThread, this::shouldRetry)
+                            .thenCompose(this::confirmed);
+        }
+
+        private @Nullable Result<T> onEventLoop(LoopBudget budget) {
+            try {
+                return attempt(budget, budget);
+            } catch (HandOffException wouldBlock) {
+                return null;
+            } catch (MlogException failure) {
+                if (failure.code() != ErrorCode.OFFSET_NOT_AVAILABLE) {
+                    throw failure;
+                }
+                return null;
+            } finally {
+                budget.giveBackAll();
+            }
+        }
+
+        private CompletableFuture<Result<T>> onScanThread() {
+            try {
+                return CompletableFuture.supplyAsync(this::blockingAttempt, scans);
+            } catch (RejectedExecutionException full) {
+                throw new MlogException(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "too many reads are waiting for the disk; retry later");
+            }
+        }
+
+        private Result<T> blockingAttempt() {
+            try (WorkMemory room = new WorkMemory(index.shared().memory(), MEMORY_WAIT_MS)) {
+                return attempt(room, null);
+            }
+        }
+
+        private Result<T> attempt(Room room, @Nullable LoopBudget budget) {
+            KeyReader reader = index.reader(room, budget);
+            T value = query.apply(reader);
+            return new Result<>(
+                    value, reader.position(), reader.requiredOffset(), reader.firstOpenOffset());
+        }
+
+        private boolean shouldRetry(
+                @Nullable Result<T> result, @Nullable Throwable failure, long elapsedMs) {
+            if (result != null) {
+                return result.firstOpenOffset < awaitedEnd && elapsedMs < MARKER_WAIT_MS;
+            }
+            return failure instanceof MlogException known
+                    && known.code() == ErrorCode.OFFSET_NOT_AVAILABLE
+                    && elapsedMs < (index.isComplete() ? DOWNLOAD_WAIT_MS : INDEX_WAIT_MS);
+        }
+
+        private CompletableFuture<T> confirmed(Result<T> result) {
+            return index.confirm(result.position, result.requiredOffset)
+                    .thenApply(_ -> result.value);
+        }
+    }
+}
