@@ -47,11 +47,7 @@ public final class Run implements Closeable {
         this.header = header;
     }
 
-    /**
-     * Opens a run, and checks its header and size. Blocks.
-     *
-     * @throws io.mlog.storage.file.DamagedFileException if the file is corrupt
-     */
+    /** Opens a run. Blocks, and fails if the header or the size is corrupt. */
     public static Run open(FileStore store, Path path) throws IOException {
         StoreFile file = store.openCached(path, FileStore.Open.READ);
         try {
