@@ -179,20 +179,25 @@ class KeyLookupTest extends IndexedReplicas {
 
         assertThat(lookUp(leader, "b")).isCompletedWithValue("2:b=1");
         assertThat(lookUp(leader, "c")).isCompletedWithValue("3:c=c committed");
-        assertThat(latest(leader, "a")).isEqualTo("0:a=1");
+        assertThat(lookUp(leader, "a")).isCompletedWithValue("0:a=1");
         assertThat(current(leader, 10)).containsExactly("0:a=1", "2:b=1", "3:c=c committed");
     }
 
     @Test
-    void waitsForTheMarkerOfATransactionWhoseCommitHasJustReturned() {
-        leadAlone(1);
+    void aNewLeaderSeesACommittedTransactionAboveItsHighWatermark() {
+        all(1, 1, 1, 1, 2);
         write(leader, "a=1");
-        transactor.write(leader, "a new");
+        second.catchUpWith(leader);
+        transactor.write(leader, "a new").commit(leader);
+        second.fetchFrom(leader);
+        second.flush();
+        assertThat(second.hw()).isEqualTo(1);
 
-        CompletableFuture<String> waiting = lookUp(leader, "a");
-        time.pass(100);
+        nodes.forEach(node -> node.image(2, 2, 2, 1, 1, 2));
+        CompletableFuture<String> waiting = lookUp(second, "a");
+        time.pass(1000);
         assertThat(waiting).isNotDone();
-        transactor.commit(leader);
+        leader.catchUpWith(second);
         assertThat(await(waiting)).isEqualTo("1:a=a new");
     }
 

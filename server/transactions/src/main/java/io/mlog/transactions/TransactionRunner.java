@@ -1,5 +1,6 @@
 package io.mlog.transactions;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.ProducerIdRange;
 import io.mlog.core.transaction.Step;
@@ -293,14 +294,34 @@ final class TransactionRunner implements PartitionLoad.Target {
             return CompletableFuture.completedFuture(next);
         }
         CompletableFuture<ProducerIdentity> answer = new CompletableFuture<>();
-        Timer.Cancellable patience =
-                context.timer().after(MARKER_PATIENCE_MS, () -> answer.complete(next));
+        Runnable respond =
+                () -> {
+                    if (isMissedByLookups(delivery.rest())) {
+                        answer.completeExceptionally(
+                                new MlogException(
+                                        ErrorCode.CONCURRENT_TRANSACTIONS,
+                                        "transaction '%s' is committed, but a partition with a key index lacks its marker; retry"
+                                                .formatted(id)));
+                    } else {
+                        answer.complete(next);
+                    }
+                };
+        Timer.Cancellable patience = context.timer().after(MARKER_PATIENCE_MS, respond);
         delivery.done()
                 .whenComplete((done, cancelled) -> {
                     patience.cancel();
-                    answer.complete(next);
+                    respond.run();
                 });
         return answer;
+    }
+
+    /** A lookup by key must see every acknowledged commit (decision 57). */
+    private boolean isMissedByLookups(Transaction rest) {
+        MetadataImage image = metadata.get();
+        return rest.state() == TransactionState.PREPARE_COMMIT
+                && rest.partitions().stream()
+                        .flatMap(partition -> image.topic(partition.topic()).stream())
+                        .anyMatch(topic -> KeySettings.of(image, topic).index());
     }
 
     Transaction describe(String id) {

@@ -6,6 +6,7 @@ import static io.mlog.transactions.CoordinatingBroker.there;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.core.transaction.TransactionState;
@@ -86,6 +87,22 @@ final class TransactionCoordinatorTest {
         assertThat(held).isNotDone();
         markerArrives();
         assertThat(held).isCompleted();
+    }
+
+    @Test
+    void aCommitIsNotAcknowledgedBeforeAPartitionWithAKeyIndexHasItsMarker() {
+        broker.change(
+                new MetadataRecord.ConfigChanged("there", "key.partitioner", "murmur2"),
+                new MetadataRecord.ConfigChanged("there", "key.index", "true"));
+        add(0, HERE, there(0));
+        CompletableFuture<ProducerIdentity> commit = commit();
+        broker.pass(500);
+        assertThat(refusal(commit)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
+
+        CompletableFuture<ProducerIdentity> retry = commit();
+        assertThat(retry).isNotDone();
+        markerArrives();
+        assertThat(retry).isCompletedWithValue(new ProducerIdentity(0, (short) 1));
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.mlog.partitions.keys;
 
 import static io.mlog.storage.runs.RunSearch.NONE;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordHeader;
@@ -29,7 +31,6 @@ public final class KeyReader {
     private final BatchScan scan;
     private final Room room;
     private long requiredOffset = NONE;
-    private long firstOpenOffset = Long.MAX_VALUE;
 
     /**
      * The last record of a term that is not aborted.
@@ -116,10 +117,15 @@ public final class KeyReader {
             return batch;
         }
         long producerId = BatchHeader.producerId(batch.bytes(), batch.at());
-        if (batch.endOffset() > log.highWatermark()
-                || log.isInOpenTransaction(producerId, batch.baseOffset())) {
-            metOpen(batch.baseOffset());
+        if (log.isInOpenTransaction(producerId, batch.baseOffset())) {
             return batch;
+        }
+        if (batch.endOffset() > log.highWatermark()) {
+            // The transaction index covers only committed batches.
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the transaction at offset %d of %s has ended, but is not replicated yet; retry"
+                            .formatted(batch.baseOffset(), log.local().topicPartition()));
         }
         require(log.local().logEndOffset() - 1); // The marker may be uncommitted.
         Batch.State state = scan.isAborted(batch) ? Batch.State.HIDDEN : Batch.State.VISIBLE;
@@ -182,15 +188,6 @@ public final class KeyReader {
     /** The highest offset on which the results so far depend; -1 if there is none. */
     long requiredOffset() {
         return requiredOffset;
-    }
-
-    /** Notes that the result can change when the transaction at this offset ends. */
-    void metOpen(long offset) {
-        firstOpenOffset = Math.min(firstOpenOffset, offset);
-    }
-
-    long firstOpenOffset() {
-        return firstOpenOffset;
     }
 
     IndexedLog log() {

@@ -22,15 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the reads by key of this broker's partitions. A read that cannot finish is repeated after
- * a delay, so no thread waits for a download, a transaction or the index. Any thread.
+ * a delay, so no thread waits for a download or for the index. Any thread.
  */
 public final class LocalKeys implements KeyService {
-    /**
-     * A producer's commit returns before the partition has its marker. A read waits this long for
-     * the marker, and then takes the transaction as open.
-     */
-    static final long MARKER_WAIT_MS = 500;
-
     /** A merge, or a short run that is missing, must not cause an error. */
     static final long INDEX_WAIT_MS = 500;
 
@@ -54,7 +48,7 @@ public final class LocalKeys implements KeyService {
     @Override
     public CompletableFuture<Optional<LogRecord>> latest(
             TopicPartition partition, ByteBuffer key, @Nullable LoopBudget budget) {
-        return read(partition, reader -> reader.latest(Term.key(key)), LOG_END, budget);
+        return read(partition, reader -> reader.latest(Term.key(key)), budget);
     }
 
     @Override
@@ -63,67 +57,57 @@ public final class LocalKeys implements KeyService {
         return read(
                 partition,
                 reader -> new PageReader(reader, range).history(Term.key(key), newestFirst),
-                range.endOffset(),
                 null);
     }
 
     @Override
     public CompletableFuture<KeyPage> current(TopicPartition partition, KeyRange range) {
-        return read(
-                partition,
-                reader -> new PageReader(reader, range).current(),
-                range.endOffset() == LOG_END ? LOG_END : 0,
-                null);
+        return read(partition, reader -> new PageReader(reader, range).current(), null);
     }
 
     @Override
     public CompletableFuture<Long> misplaced(TopicPartition partition) {
-        return read(partition, reader -> reader.count(SortKeys.MISPLACED), 0, null);
+        return read(partition, reader -> reader.count(SortKeys.MISPLACED), null);
     }
 
     @Override
     public CompletableFuture<Boolean> mayHaveSchemaKeys(TopicPartition partition) {
-        return read(partition, reader -> reader.count(SortKeys.SCHEMA_KEY) > 0, 0, null);
+        return read(partition, reader -> reader.count(SortKeys.SCHEMA_KEY) > 0, null);
     }
 
-    /** The read waits for the transactions that it meets below {@code awaitedEnd}. */
     private <T> CompletableFuture<T> read(
-            TopicPartition partition,
-            Function<KeyReader, T> query,
-            long awaitedEnd,
-            @Nullable LoopBudget budget) {
+            TopicPartition partition, Function<KeyReader, T> query, @Nullable LoopBudget budget) {
         try {
             KeyIndex index = indexes.apply(partition);
             if (index == null) {
                 throw KeyIndex.disabled(partition);
             }
-            long end = Math.min(awaitedEnd, index.log().local().logEndOffset());
-            return new Read<>(index, query, end).start(budget);
+            return new Read<>(index, query).start(budget);
         } catch (MlogException failure) {
             return CompletableFuture.failedFuture(failure);
         }
     }
 
-    private record Result<T>(
-            T value, ReadPosition position, long requiredOffset, long firstOpenOffset) {}
+    private record Result<T>(T value, ReadPosition position, long requiredOffset) {}
 
     /** One call of the service, with all its attempts. */
     private final class Read<T> {
         private final KeyIndex index;
         private final Function<KeyReader, T> query;
-        private final long awaitedEnd;
 
-        Read(KeyIndex index, Function<KeyReader, T> query, long awaitedEnd) {
+        Read(KeyIndex index, Function<KeyReader, T> query) {
             this.index = index;
             this.query = query;
-            this.awaitedEnd = awaitedEnd;
         }
 
         CompletableFuture<T> start(@Nullable LoopBudget budget) {
             Result<T> cached = budget == null ? null : onEventLoop(budget);
-            return cached != null && !shouldRetry(cached, null, 0)
+            return cached != null
                     ? confirmed(cached)
-                    : RETRY.run(index.shared().timer(), this::onScanThread, this::shouldRetry)
+                    : RETRY.run(
+                                    index.shared().timer(),
+                                    this::onScanThread,
+                                    (_, failure, elapsedMs) -> shouldRetry(failure, elapsedMs))
                             .thenCompose(this::confirmed);
         }
 
@@ -161,15 +145,10 @@ public final class LocalKeys implements KeyService {
         private Result<T> attempt(Room room, @Nullable LoopBudget budget) {
             KeyReader reader = index.reader(room, budget);
             T value = query.apply(reader);
-            return new Result<>(
-                    value, reader.position(), reader.requiredOffset(), reader.firstOpenOffset());
+            return new Result<>(value, reader.position(), reader.requiredOffset());
         }
 
-        private boolean shouldRetry(
-                @Nullable Result<T> result, @Nullable Throwable failure, long elapsedMs) {
-            if (result != null) {
-                return result.firstOpenOffset < awaitedEnd && elapsedMs < MARKER_WAIT_MS;
-            }
+        private boolean shouldRetry(@Nullable Throwable failure, long elapsedMs) {
             return failure instanceof MlogException known
                     && known.code() == ErrorCode.OFFSET_NOT_AVAILABLE
                     && elapsedMs < (index.isComplete() ? DOWNLOAD_WAIT_MS : INDEX_WAIT_MS);

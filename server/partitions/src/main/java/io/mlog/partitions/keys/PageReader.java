@@ -109,10 +109,8 @@ final class PageReader {
     /** Scans the log, and keeps each record for whose key the index has no later one. */
     KeyPage current() {
         // A record below the end may have been compacted away in favor of one after it.
-        end = Math.max(end, Math.min(reader.log().local().compactionReach(), logEnd()));
-        if (range.endOffset() > logEnd() && reader.log().lastStableOffset() < logEnd()) {
-            reader.metOpen(reader.log().lastStableOffset());
-        }
+        long compacted = reader.log().local().compactionReach();
+        end = Math.max(end, Math.min(compacted, reader.position().endOffset()));
         long first = from;
         Map<ByteBuffer, LogRecord> candidates = new LinkedHashMap<>();
         try {
@@ -182,10 +180,6 @@ final class PageReader {
         if (!progress || failure.code() != ErrorCode.OFFSET_NOT_AVAILABLE) {
             throw failure;
         }
-    }
-
-    private long logEnd() {
-        return reader.position().endOffset();
     }
 
     private boolean hasWork() {
