@@ -1,7 +1,6 @@
 package io.mlog.partitions;
 
 import io.mlog.records.BatchHeader;
-import io.mlog.records.GapBatch;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.Isolation;
@@ -12,14 +11,15 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /**
- * Continues a consumer's read after a result that has only gap batches. Some clients advance only
- * to the offsets of records, and would fetch the same gap for ever. Any thread.
+ * Continues a consumer's read after a result that has only gap batches. A producer's batch without
+ * records, which compaction and deduplication leave, counts as a gap here. Some clients advance
+ * only to the offsets of records, and would fetch the same gap for ever. Any thread.
  */
 final class GapSkipping {
     /** Each read covers a segment or a remote chunk, and gaps rarely fill several in a row. */
     private static final int MOST_READS = 64;
 
-    private static final int MOST_BATCHES = 1_000;
+    private static final int HEADERS_PER_READ = 1_000;
     private static final long NO_GAP = -1;
 
     private GapSkipping() {}
@@ -61,21 +61,31 @@ final class GapSkipping {
     /** The size alone rules out almost every slice, so that an ordinary fetch reads no header. */
     private static long gapEnd(RecordsSlice slice) {
         int size = slice.sizeBytes();
-        if (size == 0 || size % BatchHeader.SIZE != 0 || size > MOST_BATCHES * BatchHeader.SIZE) {
+        if (size == 0 || size % BatchHeader.SIZE != 0) {
             return NO_GAP;
         }
-        ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+        long end = NO_GAP;
+        ByteBuffer headers = ByteBuffer.allocate(BatchHeader.SIZE);
         try {
-            for (int at = 0; at < size; at += BatchHeader.SIZE) {
-                slice.read(at, header.clear());
-                if (!GapBatch.is(header, 0)) {
-                    return NO_GAP;
+            for (int done = 0; done < size; done += headers.limit()) {
+                if (done == BatchHeader.SIZE) {
+                    headers =
+                            ByteBuffer.allocate(
+                                    Math.min(size, HEADERS_PER_READ * BatchHeader.SIZE));
+                }
+                slice.read(done, headers.clear().limit(Math.min(headers.capacity(), size - done)));
+                for (int at = 0; at < headers.limit(); at += BatchHeader.SIZE) {
+                    if (BatchHeader.recordCount(headers, at) > 0
+                            || BatchHeader.control(headers, at)) {
+                        return NO_GAP;
+                    }
+                    end = BatchHeader.lastOffset(headers, at) + 1;
                 }
             }
         } catch (IOException unreadable) {
             return NO_GAP; // The thread that sends the slice gets the same error, and reports it.
         }
-        return BatchHeader.lastOffset(header, 0) + 1;
+        return end;
     }
 
     private static PartitionFetched withoutBatches(PartitionFetched fetched) {

@@ -2,14 +2,16 @@ package io.mlog.partitions;
 
 import io.mlog.records.AbortedBatches;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import io.mlog.storage.log.StableReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The batches that take offsets and that a reader of committed records never sees: markers and
- * aborted ones. Any thread; blocks on the disk.
+ * The batches that take offsets and that a reader of committed records never sees: markers, aborted
+ * ones, and the empty offsets of duplicates. Any thread; blocks on the disk.
  */
 final class HiddenBatches {
     private static final int MOST_SKIPPED = 1_000;
@@ -22,7 +24,8 @@ final class HiddenBatches {
      */
     static long skip(ReplicaState replica, long from) throws IOException {
         long offset = from;
-        for (int i = 0; i < MOST_SKIPPED && offset >= replica.firstTransactional(); i++) {
+        long first = replica.settings().keys().deduplicates() ? 0 : replica.firstTransactional();
+        for (int i = 0; i < MOST_SKIPPED && offset >= first; i++) {
             long next = skipOne(replica, offset);
             if (next == offset) {
                 break;
@@ -51,10 +54,18 @@ final class HiddenBatches {
             boolean hidden =
                     BatchHeader.control(header, 0)
                             || BatchHeader.recordCount(header, 0) == 0
-                            || new AbortedBatches(read.aborted()).contains(header, 0);
+                            || new AbortedBatches(read.aborted()).contains(header, 0)
+                            || (BatchHeader.deduplicated(header, 0)
+                                    && !hasRecordFrom(read.records(), offset));
             return hidden ? BatchHeader.lastOffset(header, 0) + 1 : offset;
         } finally {
             read.records().release();
         }
+    }
+
+    private static boolean hasRecordFrom(RecordsSlice batch, long offset) throws IOException {
+        return TimeLookup.inBatch(batch, 0, batch.sizeBytes(), offset, _ -> true, Room.UNSHARED)
+                        .offset()
+                >= 0;
     }
 }

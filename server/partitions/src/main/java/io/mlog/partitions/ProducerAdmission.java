@@ -66,7 +66,7 @@ final class ProducerAdmission {
                 return null;
             }
             int sequence = BatchHeader.baseSequence(batch, at);
-            int count = BatchHeader.recordCount(batch, at);
+            int count = BatchHeader.lastOffsetDelta(batch, at) + 1;
             if (producers.check(producerId, epoch, sequence, count, nowMs)
                     instanceof SequenceOutcome.Duplicate duplicate) {
                 return outcome(duplicate);
@@ -104,7 +104,8 @@ final class ProducerAdmission {
                             .formatted(replica.name()));
         }
         int sequence = BatchHeader.baseSequence(batch, at);
-        int count = BatchHeader.recordCount(batch, at);
+        // Records that were dropped as duplicates still have their sequence numbers.
+        int count = BatchHeader.lastOffsetDelta(batch, at) + 1;
         SequenceOutcome sequenceOutcome =
                 producers.check(producerId, epoch, sequence, count, nowMs);
         if (undeletion != null) {

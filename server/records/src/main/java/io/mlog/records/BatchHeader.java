@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  *     16    1 magic                     2
  *     17    4 CRC-32C                   of everything from offset 21 to the end of the batch
  *     21    2 attributes                bits 0-2 codec, 3 log-append time, 4 transactional, 5 control,
- *                                       6 delete horizon
+ *                                       6 delete horizon, 14 deduplicated (not in Kafka)
  *     23    4 last offset delta
  *     27    8 base timestamp            ms since the epoch (or the delete horizon, with bit 6)
  *     35    8 max timestamp             ms since the epoch
@@ -47,6 +47,9 @@ public final class BatchHeader {
 
     static final int TRANSACTIONAL = 0x10;
     static final int CONTROL = 0x20;
+
+    /** Far from Kafka's own bits. Clients mask the bits that they know, and ignore this one. */
+    static final int DEDUPLICATED = 0x4000;
 
     private BatchHeader() {}
 
@@ -97,6 +100,21 @@ public final class BatchHeader {
 
     public static boolean control(ByteBuffer buffer, int at) {
         return (attributes(buffer, at) & CONTROL) != 0;
+    }
+
+    /**
+     * Whether the leader dropped duplicates from the batch, and nothing was removed since. Its
+     * empty offsets never had records (decision 58).
+     */
+    public static boolean deduplicated(ByteBuffer buffer, int at) {
+        return (attributes(buffer, at) & DEDUPLICATED) != 0;
+    }
+
+    /** The offsets whose records compaction may have removed; all offsets of a gap batch. */
+    public static int compactedOffsets(ByteBuffer buffer, int at) {
+        return deduplicated(buffer, at)
+                ? 0
+                : lastOffsetDelta(buffer, at) + 1 - recordCount(buffer, at);
     }
 
     public static int lastOffsetDelta(ByteBuffer buffer, int at) {

@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * Builds the batches that compaction keeps, one at a time. The kept records are decompressed and
- * compressed again as a stream, so only the finished batch is held in memory. The offsets of the
- * records stay, and so do base offset, last offset, leader epoch, producer and sequence, codec and
- * timestamp type; the records' bytes are copied as they are. Not thread-safe.
+ * Builds the batches that compaction or deduplication keeps, one at a time. The kept records are
+ * decompressed and compressed again as a stream, so only the finished batch is held in memory. The
+ * offsets of the records stay, and so do base offset, last offset, leader epoch, producer and
+ * sequence, codec and timestamp type; the records' bytes are copied as they are. Not thread-safe.
  *
  * <p>A batch with tombstones can be given a delete horizon, the time from which they may be
  * removed, in Kafka's format: attribute bit 6 says that the base timestamp is the horizon, and the
@@ -26,6 +26,7 @@ public final class RewrittenBatch {
     private ByteBuffer original = ByteBuffer.allocate(0);
     private int at;
     private int kept;
+    private int mark;
 
     /**
      * @param room the memory of built batches stays taken from it
@@ -81,6 +82,22 @@ public final class RewrittenBatch {
     }
 
     /**
+     * A producer's batch without some of its records, marked as {@link BatchHeader#deduplicated}.
+     * The result may have no records.
+     *
+     * @param duplicates the numbers of the records to drop, from 0
+     */
+    public static ByteBuffer withoutDuplicates(ByteBuffer batch, BitSet duplicates, Room room) {
+        RewrittenBatch rewritten = new RewrittenBatch(room);
+        rewritten.begin(batch, batch.position());
+        rewritten.keepAll();
+        rewritten.keptRecords.andNot(duplicates);
+        rewritten.kept = rewritten.keptRecords.cardinality();
+        rewritten.mark = BatchHeader.DEDUPLICATED;
+        return rewritten.kept == 0 ? rewritten.buildEmpty() : rewritten.build();
+    }
+
+    /**
      * The same batch with a delete horizon.
      *
      * @param deleteHorizonMs ms since the epoch
@@ -109,7 +126,7 @@ public final class RewrittenBatch {
                 }
             }
             ByteBuffer batch = out.finish();
-            int rest = attributes() & ~(CODEC | DELETE_HORIZON);
+            int rest = attributes() & ~(CODEC | DELETE_HORIZON | BatchHeader.DEDUPLICATED);
             header(
                     batch,
                     (short) (rest | out.codec().id() | horizon),
@@ -142,7 +159,7 @@ public final class RewrittenBatch {
                 .putInt(8, size - BatchHeader.LOG_OVERHEAD)
                 .putInt(12, BatchHeader.leaderEpoch(original, at))
                 .put(16, BatchHeader.MAGIC)
-                .putShort(21, attributes)
+                .putShort(21, (short) (attributes | mark))
                 .putInt(23, BatchHeader.lastOffsetDelta(original, at))
                 .putLong(27, baseTimestamp)
                 .putLong(35, largest)

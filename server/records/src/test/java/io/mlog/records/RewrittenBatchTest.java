@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -145,5 +146,23 @@ class RewrittenBatchTest {
         Batches.resealed(original.putInt(57, 4));
         assertThatThrownBy(() -> keeping(original, each -> true))
                 .hasMessageContaining("record 3 of 4 in the batch with base offset 1000");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Codec.class)
+    void theEmptyOffsetsOfDuplicatesCountAsCompactedOnlyAfterACompaction(Codec codec) {
+        ByteBuffer original = batch(codec, 90);
+        BitSet duplicates = new BitSet();
+        duplicates.set(0);
+        duplicates.set(89);
+
+        ByteBuffer stored =
+                Batches.copy(RewrittenBatch.withoutDuplicates(original, duplicates, Room.UNSHARED));
+
+        assertSameBut(stored, original);
+        assertThat(texts(stored)).isEqualTo(texts(original).subList(1, 89));
+        assertThat(BatchHeader.compactedOffsets(stored, 0)).isZero();
+        ByteBuffer compacted = keeping(stored, each -> each.offset() != 1001).build();
+        assertThat(BatchHeader.compactedOffsets(compacted, 0)).isEqualTo(3);
     }
 }

@@ -9,15 +9,19 @@ import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.RewrittenBatch;
 import io.mlog.records.Room;
 import io.mlog.scale.Scale;
 import io.mlog.storage.compaction.CompactionMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +121,34 @@ class CompactedBackupTest {
         log.pass(60_000);
 
         assertThat(log.restoredOffsets(log.remote())).containsOnlyKeys("kept");
+    }
+
+    @Test
+    void theEmptyOffsetOfADuplicateDoesNotCauseARewrite() throws IOException {
+        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 4 * VALUE_BYTES);
+        batch.append(
+                log.timer.millis(),
+                UTF_8.encode("a"),
+                ByteBuffer.allocate(2 * VALUE_BYTES),
+                List.of());
+        log.append(log.partition, batch.build());
+        log.pass(60_000);
+        List<Path> before = log.objects(".data");
+        batch.reset(Codec.NONE);
+        for (String key : List.of("a", "b")) {
+            batch.append(log.timer.millis(), UTF_8.encode(key), ByteBuffer.allocate(1), List.of());
+        }
+        BitSet first = BitSet.valueOf(new long[] {1});
+        PartitionWriter writer = log.partition.writer();
+
+        writer.append(
+                writer.leaderEpoch(),
+                RewrittenBatch.withoutDuplicates(batch.build(), first, Room.UNSHARED),
+                false);
+        log.pass(60_000 + 3 * DELETE_DELAY_MS);
+
+        assertThat(log.restoredOffsets(log.remote())).isEqualTo(Map.of("a", 0L, "b", 2L));
+        assertThat(before).isNotEmpty().isSubsetOf(log.objects(".data"));
     }
 
     @Test

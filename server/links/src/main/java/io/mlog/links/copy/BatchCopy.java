@@ -144,7 +144,7 @@ final class BatchCopy {
         do {
             long base = BatchHeader.baseOffset(records, at);
             next = BatchHeader.lastOffset(records, at) + 1;
-            checkRemoved(next - base - BatchHeader.recordCount(records, at));
+            checkRemoved(BatchHeader.compactedOffsets(records, at));
             epoch = CopyRules.epochOf(BatchHeader.leaderEpoch(records, at), epoch);
             BatchHeader.assign(records, at, base, epoch);
             at += BatchHeader.sizeBytes(records, at);

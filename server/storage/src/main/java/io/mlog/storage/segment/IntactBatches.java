@@ -73,7 +73,7 @@ public record IntactBatches(List<Run> runs, long compactedEnd, boolean unreadabl
 
     /** Whether compaction has removed records from this batch, or it is a gap batch. */
     public static boolean isCompacted(ByteBuffer batch, int at) {
-        return BatchHeader.recordCount(batch, at) <= BatchHeader.lastOffsetDelta(batch, at);
+        return BatchHeader.compactedOffsets(batch, at) > 0;
     }
 
     private static final class Search {

@@ -10,11 +10,15 @@ import static io.mlog.storage.log.Repairing.zero;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.RewrittenBatch;
 import io.mlog.records.Room;
 import io.mlog.storage.KeyedDisk;
 import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.compaction.CompactionRun;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,27 @@ final class CompactedRepairTest {
             repair(own.disk, true, REPORT, source(IN_SYNC, peer.disk));
 
             assertThat(KeyedDisk.latest(own.read())).isEqualTo(own.model());
+            assertIntact(own.disk);
+        }
+    }
+
+    @Test
+    void theEmptyOffsetOfADuplicateIsNoSignOfARemovedTombstone() throws IOException {
+        try (KeyedDisk own = withDeletedKey();
+                KeyedDisk peer = withDeletedKey()) {
+            RecordBatchBuilder batch = new RecordBatchBuilder(1024, 1024);
+            batch.append(0, ByteBuffer.allocate(1), ByteBuffer.allocate(1), List.of());
+            batch.append(0, ByteBuffer.allocate(1), ByteBuffer.allocate(1), List.of());
+            BitSet first = BitSet.valueOf(new long[] {1});
+            // The peer lags, so it could not replace the whole log.
+            own.disk.log.append(
+                    RewrittenBatch.withoutDuplicates(batch.build(), first, Room.UNSHARED), 0, 0);
+            own.rollAndFlush();
+            zero(own.disk, 1);
+
+            assertThat(repair(own.disk, true, REPORT, source(IN_SYNC, peer.disk)).missing())
+                    .isEmpty();
+
             assertIntact(own.disk);
         }
     }

@@ -36,9 +36,9 @@ final class BackupErasure {
     }
 
     /**
-     * Throws {@link CompactedException} unless every offset has its record. The log does not know
-     * of a compaction that a crash interrupted, or that ran on the replica from which it was
-     * copied. Any thread; blocks on the disk.
+     * Throws {@link CompactedException} unless every offset has its record, or never had one. The
+     * log does not know of a compaction that a crash interrupted, or that ran on the replica from
+     * which it was copied. Any thread; blocks on the disk.
      */
     static void checkUncompacted(RecordsSlice batches, long firstOffset) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
@@ -46,7 +46,8 @@ final class BackupErasure {
         for (int at = 0; at < batches.sizeBytes(); at += BatchHeader.sizeBytes(header, 0)) {
             batches.read(at, header.clear());
             long end = BatchHeader.lastOffset(header, 0) + 1;
-            if (BatchHeader.recordCount(header, 0) < end - next) {
+            if (BatchHeader.recordCount(header, 0) < end - next
+                    && !BatchHeader.deduplicated(header, 0)) {
                 throw new CompactedException(end);
             }
             next = end;
