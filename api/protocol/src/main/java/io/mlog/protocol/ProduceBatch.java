@@ -124,7 +124,8 @@ public final class ProduceBatch {
      * The records were stored at {@code baseOffset} to {@code lastOffset}, in the given order.
      *
      * @param duplicates the records that were not stored, because an earlier record had the same
-     *     {@code mlog.id}; their offsets in the range stay empty
+     *     {@code mlog.id}; their offsets in the range stay empty. If the request has only one
+     *     record, the range is the earlier record's offset.
      */
     public record Response(
             @Default int partition,

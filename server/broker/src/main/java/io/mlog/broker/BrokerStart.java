@@ -500,6 +500,7 @@ final class BrokerStart {
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));
         LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
+        metrics.add(records.checkMetrics());
         var _ = registry.thenAccept(records::validateBy);
         var _ = registry.thenAccept(records::authorizeBy);
         var _ = floors.thenAccept(records::eraseBy);

@@ -25,4 +25,14 @@ sealed interface AppendOutcome {
 
     /** The batch would begin a transaction: nothing is appended before the guard is confirmed. */
     record Unconfirmed(TransactionGuards.Guard guard) implements AppendOutcome {}
+
+    /**
+     * The batch was admitted, but its IDs or conditions keep it out of the log, which ends here.
+     */
+    record Withheld(long endOffset) implements AppendOutcome {}
+
+    /**
+     * Nothing happened, because the batch's IDs and conditions must be compared with newer records.
+     */
+    record Outdated() implements AppendOutcome {}
 }

@@ -330,6 +330,30 @@ final class LeaderReplica implements Role {
                 : outcome;
     }
 
+    /**
+     * Admits a producer's batch as {@link #append} does, but appends nothing. The retry of a stored
+     * batch thus gets its original outcome, whatever its conditions yield by now.
+     */
+    AppendOutcome withhold(
+            ByteBuffer batch,
+            String principal,
+            CommitWaiter whenCommitted,
+            long timeoutMs,
+            long now) {
+        int at = batch.position();
+        AppendOutcome known = admission.checkLink(batch, at, now);
+        if (known == null && BatchHeader.producerId(batch, at) != BatchHeader.NO_PRODUCER_ID) {
+            known = admission.check(batch, at, Origin.PRODUCER, principal, now);
+        }
+        if (known == null) {
+            admission.missed(batch, at, now); // The rejection may still become a retriable one.
+            return new AppendOutcome.Withheld(replica.log().logEndOffset());
+        }
+        return known instanceof AppendOutcome.Appended appended && !appended.committed()
+                ? await(appended, whenCommitted, timeoutMs)
+                : known;
+    }
+
     /** Appends records with acks=all, unless the ISR is smaller than the min ISR. */
     AppendOutcome appendForAll(ByteBuffer batches, Origin origin, String principal, long now) {
         if (leadership.enoughReplicas()) {
@@ -357,7 +381,8 @@ final class LeaderReplica implements Role {
             }
         }
         long stamp = -1;
-        if (replica.settings().stampsOnAppend()) {
+        // A batch without records must not be the result of a search by timestamp.
+        if (replica.settings().stampsOnAppend() && BatchHeader.recordCount(batches, at) > 0) {
             stamp = replica.context().deletionClock().stampMs(now);
             BatchStamp.logAppendTime(batches, at, stamp);
         }

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.Acks;
@@ -12,6 +13,7 @@ import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.Prefetchable;
 import io.mlog.partitions.keys.LocalKeys;
+import io.mlog.records.AppendHeaderScan;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
@@ -26,6 +28,7 @@ import io.mlog.services.keys.KeyService;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.UserParts;
 import io.mlog.services.memory.WorkMemory;
+import io.mlog.services.metrics.MetricSource;
 import io.mlog.services.records.FetchCommand;
 import io.mlog.services.records.Isolation;
 import io.mlog.services.records.LogSummary;
@@ -78,7 +81,9 @@ public final class LocalRecords implements RecordService {
     private final HeldBatches held;
     private final OffsetLookups lookups;
     private final UserParts fetchReserve = new UserParts();
-    private volatile @Nullable ValidatedBatches validated;
+    private final ValidatedBatches validated;
+    private final CheckedAppends checkedAppends = new CheckedAppends();
+    private volatile @Nullable ValueValidation validation;
     private volatile @Nullable RegistryWrites registry;
     private volatile @Nullable RecordErasure erasure;
 
@@ -95,6 +100,7 @@ public final class LocalRecords implements RecordService {
             MemoryBudget memory) {
         this.memory = memory;
         this.held = new HeldBatches(memory);
+        this.validated = new ValidatedBatches(scans, memory);
         this.lookups = new OffsetLookups(scans, memory);
         this.partitions = partitions;
         this.timer = timer;
@@ -103,8 +109,13 @@ public final class LocalRecords implements RecordService {
     }
 
     /** Sets the validator for the records of topics with {@code schema.validation}. */
-    public void validateBy(ValueValidation validation) {
-        validated = new ValidatedBatches(validation, memory);
+    public void validateBy(ValueValidation validator) {
+        validation = validator;
+    }
+
+    /** The metrics of conditions and deduplication. */
+    public MetricSource checkMetrics() {
+        return checkedAppends;
     }
 
     /** Sets the authorizer for the records that clients write to the schema registry's topic. */
@@ -151,16 +162,32 @@ public final class LocalRecords implements RecordService {
                 reject(rejection.get(), part.partition(), index, operation);
                 return;
             }
-            Optional<BadRecords> bad = check(part, partition, arrivalMs, workMemory);
+            KeySettings keys = partition.settings().keys();
+            boolean topicChecks = CheckedAppends.areEnabled(keys);
+            AppendHeaderScan headers =
+                    topicChecks || command.strict() ? new AppendHeaderScan() : null;
+            Optional<BadRecords> bad = check(part, partition, headers, arrivalMs, workMemory);
+            boolean checked =
+                    headers != null && CheckedAppends.isNeeded(headers, keys, command, part);
             RegistryWrites authorizer = registryAuthorizerFor(part, command.caller());
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
             } else if (authorizer == null
-                    && partition.settings().topic().validation() == TopicSettings.Validation.OFF) {
+                    && !checked
+                    && partition.settings().topic().validation() == TopicSettings.Validation.OFF
+                    && !(topicChecks && validated.isWaiting(part.partition(), part.batches()))) {
                 ByteBuffer batches = compressed(part.batches(), partition.settings(), workMemory);
                 append(command, part.partition(), batches, index, operation, partition, ANY_OFFSET);
             } else {
-                validate(command, part, index, operation, partition, workMemory, authorizer);
+                validate(
+                        command,
+                        part,
+                        index,
+                        operation,
+                        partition,
+                        workMemory,
+                        authorizer,
+                        checked ? keys : null);
             }
         } catch (MlogException rejection) {
             if (found != null
@@ -216,9 +243,11 @@ public final class LocalRecords implements RecordService {
             ProduceOperation operation,
             Partition partition,
             Room workMemory,
-            @Nullable RegistryWrites authorizer) {
-        ValidatedBatches validator = validated;
-        if (validator == null) {
+            @Nullable RegistryWrites authorizer,
+            @Nullable KeySettings checks) {
+        TopicSettings.Validation mode = partition.settings().topic().validation();
+        ValueValidation validator = mode == TopicSettings.Validation.OFF ? null : validation;
+        if (validation == null && (mode != TopicSettings.Validation.OFF || authorizer != null)) {
             throw new MlogException(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "the schema registry has not started yet; retry");
@@ -231,7 +260,8 @@ public final class LocalRecords implements RecordService {
                         command.timeoutMs(),
                         List.of(),
                         command.transaction(),
-                        command.caller());
+                        command.caller(),
+                        command.strict());
         ByteBuffer header =
                 ByteBuffer.allocate(BatchHeader.SIZE)
                         .put(0, part.batches(), part.batches().position(), BatchHeader.SIZE);
@@ -239,15 +269,38 @@ public final class LocalRecords implements RecordService {
         ValidatedBatches.Next next =
                 new ValidatedBatches.Next() {
                     @Override
-                    public void valid(ByteBuffer batches, Room workMemory) {
-                        append(
-                                withoutBatches,
-                                name,
-                                compressed(batches, partition.settings(), workMemory),
-                                index,
-                                operation,
-                                partition,
-                                endOffset.get());
+                    public void valid(ByteBuffer batches, Room workMemory, boolean held) {
+                        ByteBuffer stored = compressed(batches, partition.settings(), workMemory);
+                        if (checks == null) {
+                            append(
+                                    withoutBatches,
+                                    name,
+                                    stored,
+                                    index,
+                                    operation,
+                                    partition,
+                                    endOffset.get());
+                            return;
+                        }
+                        try (WorkMemory searchMemory = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
+                            new CheckedAppend(
+                                            partition.writer(),
+                                            withoutBatches,
+                                            operation,
+                                            index,
+                                            checkedAppends)
+                                    .run(
+                                            stored,
+                                            checks,
+                                            workMemory,
+                                            searchMemory,
+                                            held ? null : operation.budget());
+                        }
+                    }
+
+                    @Override
+                    public boolean searches() {
+                        return checks != null;
                     }
 
                     @Override
@@ -262,15 +315,16 @@ public final class LocalRecords implements RecordService {
                     }
                 };
         if (authorizer == null) {
-            validator.validate(
+            validated.validate(
+                    validator,
                     withoutBatches.caller().principal(),
                     name,
-                    partition.settings().topic().validation() == TopicSettings.Validation.FULL,
+                    mode == TopicSettings.Validation.FULL,
                     part.batches(),
                     workMemory,
                     next);
         } else {
-            validator.check(
+            validated.check(
                     withoutBatches.caller().principal(),
                     name,
                     part.batches(),
@@ -290,17 +344,21 @@ public final class LocalRecords implements RecordService {
      * are also accepted if they are valid at the later time that may be the true one.
      */
     private Optional<BadRecords> check(
-            PartitionBatches part, Partition partition, long nowMs, Room workMemory) {
+            PartitionBatches part,
+            Partition partition,
+            @Nullable AppendHeaderScan headers,
+            long nowMs,
+            Room workMemory) {
         PartitionSettings settings = partition.settings();
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
         KeyCheck keys = settings.keyCheck(part.partition().partition());
         Optional<BadRecords> bad =
-                RecordsCheck.produced(part.batches(), limits, keys, nowMs, workMemory);
+                RecordsCheck.produced(part.batches(), limits, keys, headers, nowMs, workMemory);
         OptionalLong laterMs = bad.isPresent() ? partition.laterMs() : OptionalLong.empty();
         return laterMs.isPresent()
                 ? RecordsCheck.produced(
-                        part.batches(), limits, keys, laterMs.getAsLong(), workMemory)
+                        part.batches(), limits, keys, headers, laterMs.getAsLong(), workMemory)
                 : bad;
     }
 
@@ -385,6 +443,8 @@ public final class LocalRecords implements RecordService {
                             "a batch for "
                                     + name
                                     + " was not verified with its transaction coordinator");
+            case AppendOutcome.Withheld _, AppendOutcome.Outdated _ ->
+                    throw new IllegalStateException("a plain batch was checked by key");
             case AppendOutcome.Refused rejected -> reject(rejected, name, index, operation);
             case AppendOutcome.Appended appended -> {
                 if (name.topic().equals(caller.schemasTopic())) {

@@ -77,7 +77,12 @@ public final class PartitionWriter implements CoordinatorLog {
         return outcome;
     }
 
-    private AppendOutcome append(Function<LeaderReplica, AppendOutcome> asLeader) {
+    ReplicaState replica() {
+        return replica;
+    }
+
+    /** Runs a step of an append under the lock, unless this broker does not lead. */
+    AppendOutcome append(Function<LeaderReplica, AppendOutcome> asLeader) {
         AppendOutcome outcome;
         replica.lock();
         try {
@@ -304,6 +309,8 @@ public final class PartitionWriter implements CoordinatorLog {
             case AppendOutcome.Appended appended -> appended.lastOffset() + 1;
             case AppendOutcome.Refused(ErrorCode error, String message) ->
                     throw new MlogException(error, message);
+            case AppendOutcome.Withheld _, AppendOutcome.Outdated _ ->
+                    throw new IllegalStateException("a coordinator's batch was checked by key");
             case AppendOutcome.Unconfirmed unconfirmed ->
                     throw new MlogException(
                             ErrorCode.NOT_ENOUGH_REPLICAS,

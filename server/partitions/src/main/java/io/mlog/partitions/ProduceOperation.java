@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.LoopBudget;
 import io.mlog.services.records.PartitionProduced;
 import java.util.Arrays;
 import java.util.List;
@@ -18,11 +19,20 @@ final class ProduceOperation {
     private final @Nullable PartitionProduced[] slots;
     private final AtomicInteger remaining;
     private final Consumer<List<PartitionProduced>> done;
+    private @Nullable LoopBudget budget;
 
     ProduceOperation(int partitions, Consumer<List<PartitionProduced>> done) {
         this.slots = new @Nullable PartitionProduced[partitions];
         this.remaining = new AtomicInteger(partitions);
         this.done = done;
+    }
+
+    /** What the request may read on its event loop. Only that thread calls this. */
+    LoopBudget budget() {
+        if (budget == null) {
+            budget = new LoopBudget();
+        }
+        return budget;
     }
 
     /** Sets the final outcome of the partition at {@code index}. */

@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.HandOffException;
 import io.mlog.records.Room;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * up. Producers that are not idempotent cannot be told apart, and share one line for each
  * partition.
  *
+ * <p>The same lines hold a batch with conditions or IDs whose search would block the event loop. A
+ * scan thread searches and appends it when it is first in its line.
+ *
  * <p>Any thread; the monitor guards the lines and is not held while a batch is checked or appended.
  */
 final class ValidatedBatches {
@@ -35,13 +41,24 @@ final class ValidatedBatches {
 
     private final MemoryBudget memory;
     private final long maxBytes;
-    private final ValueValidation validation;
+    private final Executor scans;
     private final Map<Line, ArrayDeque<Held>> lines = new HashMap<>();
     private final Backlog heldBytes = new Backlog();
 
+    /** Lets a batch skip the monitor while nothing waits. */
+    private volatile boolean anyLine;
+
     /** Takes the result for a batch; exactly one method is called, once. */
     interface Next {
-        void valid(ByteBuffer batches, Room room);
+        /**
+         * Appends the batches. A call that ends in a {@link HandOffException} does not count.
+         *
+         * @param held whether the batches have waited; otherwise this is the request's event loop
+         */
+        void valid(ByteBuffer batches, Room room, boolean held);
+
+        /** Whether {@link #valid} may block on the disk once the batches have waited. */
+        boolean searches();
 
         void invalid(BadRecords bad);
 
@@ -60,14 +77,24 @@ final class ValidatedBatches {
             CompletableFuture<Optional<BadRecords>> result,
             Next next) {}
 
-    ValidatedBatches(ValueValidation validation, MemoryBudget memory) {
-        this.validation = validation;
+    ValidatedBatches(Executor scans, MemoryBudget memory) {
+        this.scans = scans;
         this.memory = memory;
         this.maxBytes = memory.totalBytes() / BUDGET_DIVISOR;
     }
 
-    /** The buffer is used only during the call. */
+    /** Whether the batches must wait for earlier ones of their producer. */
+    boolean isWaiting(TopicPartition partition, ByteBuffer batches) {
+        return anyLine && isWaiting(Line.of(partition, batches));
+    }
+
+    /**
+     * The buffer is used only during the call.
+     *
+     * @param validation null if the topic validates nothing
+     */
     void validate(
+            @Nullable ValueValidation validation,
             String principal,
             TopicPartition partition,
             boolean full,
@@ -75,13 +102,14 @@ final class ValidatedBatches {
             Room room,
             Next next) {
         try {
-            begin(principal, partition, full, batches, room, next);
+            begin(validation, principal, partition, full, batches, room, next);
         } catch (MlogException refusal) {
             next.failed(refusal);
         }
     }
 
     private void begin(
+            @Nullable ValueValidation validation,
             String principal,
             TopicPartition partition,
             boolean full,
@@ -90,17 +118,27 @@ final class ValidatedBatches {
             Next next) {
         Line line = Line.of(partition, batches);
         ValueValidation.Verdict verdict =
-                validation.validateNow(partition.topic(), full, batches, room);
-        if (verdict.bad().isPresent() || (verdict.decided() && !isWaiting(line))) {
-            verdict.bad().ifPresentOrElse(next::invalid, () -> next.valid(batches, room));
+                validation == null
+                        ? ValueValidation.Verdict.VALID
+                        : validation.validateNow(partition.topic(), full, batches, room);
+        if (verdict.bad().isPresent()) {
+            next.invalid(verdict.bad().get());
             return;
+        }
+        if (verdict.decided() && !isWaiting(partition, batches)) {
+            try {
+                next.valid(batches, room, false);
+                return;
+            } catch (HandOffException _) {
+                room.giveBackAll(); // The scan thread begins again with a copy.
+            }
         }
         await(
                 principal,
                 line,
                 batches,
                 copy ->
-                        verdict.decided()
+                        validation == null || verdict.decided()
                                 ? CompletableFuture.completedFuture(verdict.bad())
                                 : validation.validateLater(
                                         principal, partition.topic(), full, copy),
@@ -147,7 +185,7 @@ final class ValidatedBatches {
                                         ? held.result.complete(bad)
                                         : held.result.completeExceptionally(failure));
         if (first) {
-            work(line, held, null);
+            work(line, held, null, false);
         }
     }
 
@@ -156,17 +194,27 @@ final class ValidatedBatches {
      *
      * @param earlier why an earlier batch of an idempotent producer must be sent again; the batches
      *     behind it must not overtake it
+     * @param mayBlock whether this is a scan thread
      */
-    private void work(Line line, @Nullable Held first, @Nullable MlogException earlier) {
+    private void work(
+            Line line, @Nullable Held first, @Nullable MlogException earlier, boolean mayBlock) {
         MlogException failure = earlier;
         for (Held held = first; held != null; held = next(line)) {
             if (!held.result.isDone()) {
                 Held waiting = held;
                 MlogException before = failure;
-                var _ = held.result.whenComplete((_, _) -> work(line, waiting, before));
+                var _ = held.result.whenComplete((_, _) -> work(line, waiting, before, false));
                 return;
             }
-            MlogException own = failure == null ? pass(held) : failure;
+            MlogException own = failure;
+            if (own == null && held.next.searches() && !mayBlock) {
+                own = handOff(line, held);
+                if (own == null) {
+                    return;
+                }
+            } else if (own == null) {
+                own = pass(held);
+            }
             if (own != null) {
                 held.next.failed(own);
                 failure =
@@ -177,19 +225,33 @@ final class ValidatedBatches {
         }
     }
 
+    /** Continues the line on a scan thread. Returns the failure if there is no room for that. */
+    private @Nullable MlogException handOff(Line line, Held first) {
+        try {
+            scans.execute(() -> work(line, first, null, true));
+            return null;
+        } catch (RejectedExecutionException full) {
+            return new MlogException(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "too many requests are waiting to read from the disk; retry");
+        }
+    }
+
     /** Returns the failure, if the batch could be neither appended nor rejected for its records. */
     private @Nullable MlogException pass(Held held) {
         try (WorkMemory room = new WorkMemory(memory, LocalRecords.PRODUCE_WAIT_MS)) {
             held.result
                     .join()
-                    .ifPresentOrElse(held.next::invalid, () -> held.next.valid(held.batches, room));
+                    .ifPresentOrElse(
+                            held.next::invalid, () -> held.next.valid(held.batches, room, true));
             return null;
         } catch (RuntimeException failure) {
             Throwable cause = MlogException.causeOf(failure);
             return cause instanceof MlogException known
                     ? known
                     : new MlogException(
-                            ErrorCode.UNKNOWN_SERVER_ERROR, "schema validation failed: " + cause);
+                            ErrorCode.UNKNOWN_SERVER_ERROR,
+                            "the check of the records failed: " + cause);
         }
     }
 
@@ -204,11 +266,12 @@ final class ValidatedBatches {
             throw new MlogException(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     heldBytes.total()
-                            + " bytes of records are waiting for the schema registry; retry");
+                            + " bytes of records are waiting for the schema registry or the key index; retry");
         }
         memory.add(MemoryKind.WAITING_REQUESTS, size);
         ArrayDeque<Held> waiting = lines.computeIfAbsent(line, _ -> new ArrayDeque<>());
         waiting.add(held);
+        anyLine = true;
         return waiting.size() == 1;
     }
 
@@ -221,6 +284,7 @@ final class ValidatedBatches {
         memory.add(MemoryKind.WAITING_REQUESTS, -size);
         if (waiting.isEmpty()) {
             lines.remove(line);
+            anyLine = !lines.isEmpty();
         }
         return waiting.peek();
     }

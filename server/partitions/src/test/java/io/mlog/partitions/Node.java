@@ -99,6 +99,7 @@ final class Node implements AutoCloseable {
     /** Whether a shortened retention can be undone. */
     boolean holds;
 
+    Executor scans = Runnable::run;
     Executor truncations = Runnable::run;
     int fetchable;
     long boot;
@@ -130,7 +131,7 @@ final class Node implements AutoCloseable {
         this.time = time;
         this.boot = id * 10L;
         this.random = new Random(id);
-        this.records = new LocalRecords(hosted, time, Runnable::run, time, memory);
+        this.records = new LocalRecords(hosted, time, read -> scans.execute(read), time, memory);
         this.keyIndexes =
                 new KeyIndexes(
                         indexWork::add,

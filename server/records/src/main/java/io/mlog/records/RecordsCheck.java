@@ -33,6 +33,7 @@ public final class RecordsCheck {
     /** Null if a key may be in any partition. */
     private final @Nullable KeyPlacement placement;
 
+    private final @Nullable AppendHeaderScan headerScan;
     private final long nowMs;
     private final Room memory;
     private final List<BadRecord> bad = new ArrayList<>(0);
@@ -42,7 +43,13 @@ public final class RecordsCheck {
     private long maxTimestampMs;
     private int maxRecordBytes;
 
-    private RecordsCheck(BatchLimits limits, KeyCheck keys, long nowMs, Room memory) {
+    private RecordsCheck(
+            BatchLimits limits,
+            KeyCheck keys,
+            @Nullable AppendHeaderScan headerScan,
+            long nowMs,
+            Room memory) {
+        this.headerScan = headerScan;
         this.memory = memory;
         this.limits = limits;
         this.keys = keys;
@@ -66,7 +73,18 @@ public final class RecordsCheck {
      */
     public static Optional<BadRecords> produced(
             ByteBuffer batches, BatchLimits limits, KeyCheck keys, long nowMs, Room memory) {
-        RecordsCheck check = new RecordsCheck(limits, keys, nowMs, memory);
+        return produced(batches, limits, keys, null, nowMs, memory);
+    }
+
+    /** The same, and passes the names of all headers to {@code headerScan}, if there is one. */
+    public static Optional<BadRecords> produced(
+            ByteBuffer batches,
+            BatchLimits limits,
+            KeyCheck keys,
+            @Nullable AppendHeaderScan headerScan,
+            long nowMs,
+            Room memory) {
+        RecordsCheck check = new RecordsCheck(limits, keys, headerScan, nowMs, memory);
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
@@ -125,8 +143,14 @@ public final class RecordsCheck {
                 placement == null ? skipField(bytes, "key", end) : placeKey(bytes, placement, end);
         skipField(bytes, "value", end);
         for (long headers = bytes.nextVarint(); headers != 0; headers--) {
-            if (headers < 0 || !skipField(bytes, "header key", end)) {
+            int nameBytes =
+                    headers < 0 ? -1 : (int) Math.max(-1, fieldLength(bytes, "header key", end));
+            if (nameBytes < 0) {
                 throw new RecordFormatException("one of its headers has no key");
+            } else if (headerScan == null) {
+                bytes.skip(nameBytes);
+            } else {
+                headerScan.readName(bytes, nameBytes);
             }
             skipField(bytes, "header value", end);
         }

@@ -98,6 +98,9 @@ final class ClientEntry {
      * both.
      */
     synchronized void failed(Failure failure) {
+        if (failure.error() == ErrorCode.CONDITION_FAILED) {
+            return; // It is an ordinary result for writers that compete for a key.
+        }
         lastError = failure;
         if (!failure.error().retriable()
                 || failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {

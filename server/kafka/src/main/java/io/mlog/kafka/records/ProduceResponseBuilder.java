@@ -275,7 +275,10 @@ final class ProduceResponseBuilder {
                 .setLogStartOffset(result.logStartOffset());
         if (result.error() != ErrorCode.NONE) {
             entry.setRecordErrors(recordErrors(result));
-            call.failed(result.partition().topic(), result.error().kafkaCode());
+            if (result.error() != ErrorCode.CONDITION_FAILED) {
+                // Its number would be taken for INVALID_RECORD, which is a fault of the client.
+                call.failed(result.partition().topic(), result.error().kafkaCode());
+            }
             String reason = String.valueOf(result.message());
             rememberError(
                     result.partition()
