@@ -5,9 +5,12 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.ProducerStamp;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
 /**
  * Records of one partition that are sent together, and the futures of their senders. Filled under
@@ -17,6 +20,7 @@ final class OutgoingBatch {
     private final List<NewRecord> records = new ArrayList<>();
     private final List<CompletableFuture<Acknowledged>> acknowledgements = new ArrayList<>();
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+    private final BitSet pinned = new BitSet();
     private final Deadline deadline;
     private final long openedNanos;
     private long bytes;
@@ -38,6 +42,34 @@ final class OutgoingBatch {
         bytes += recordBytes;
         reservedBytes += reserved;
         return acknowledgement;
+    }
+
+    /** Notes that the application chose the partition of the last record. */
+    void pinLast() {
+        pinned.set(records.size() - 1);
+    }
+
+    /** Whether the producer chose the partition of any record by its key. */
+    boolean hasHashedKey() {
+        return IntStream.range(0, count())
+                .anyMatch(index -> !pinned.get(index) && records.get(index).key() != null);
+    }
+
+    /**
+     * Passes each record, and whether it is pinned, to other batches, whose outcomes then apply.
+     */
+    void handOver(BiFunction<NewRecord, Boolean, CompletableFuture<Acknowledged>> others) {
+        CompletableFuture<?>[] settled = new CompletableFuture<?>[count()];
+        for (int i = 0; i < count(); i++) {
+            CompletableFuture<Acknowledged> own = acknowledgements.get(i);
+            settled[i] =
+                    others.apply(records.get(i), pinned.get(i))
+                            .handle((where, failure) ->
+                                    failure == null
+                                            ? own.complete(where)
+                                            : own.completeExceptionally(failure));
+        }
+        var _ = CompletableFuture.allOf(settled).thenRun(() -> done.complete(true));
     }
 
     List<NewRecord> records() {

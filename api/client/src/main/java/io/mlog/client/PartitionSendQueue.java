@@ -198,6 +198,18 @@ final class PartitionSendQueue {
         return all;
     }
 
+    /** As {@link #abandon}, while nothing is in flight. Later batches get another producer ID. */
+    List<OutgoingBatch> surrender() {
+        if (waiting.stream().anyMatch(this::isOfThisProducer)) {
+            producer = Optional.empty();
+        }
+        return abandon();
+    }
+
+    boolean hasInFlight() {
+        return !inFlight.isEmpty();
+    }
+
     /** Every unsettled batch. */
     List<OutgoingBatch> unsettled() {
         List<OutgoingBatch> all = new ArrayList<>(inFlight);
@@ -336,7 +348,7 @@ final class PartitionSendQueue {
     }
 
     /** A failed record was not stored, unless the message says that it may have been. */
-    private static MlogException doubtIncluded(OutgoingBatch batch, MlogException problem) {
+    static MlogException doubtIncluded(OutgoingBatch batch, MlogException problem) {
         return batch.outcomeUnknown()
                 ? new MlogException(
                         problem.code(), problem.reason() + "; the records may have been stored")

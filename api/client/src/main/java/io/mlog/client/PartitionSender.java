@@ -5,6 +5,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.InitProducer;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class PartitionSender {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionSender.class);
 
+    private final TopicPartitioner topic;
     private final TopicPartition partition;
     private final ProducerConfig config;
     private final ClusterCaller caller;
@@ -46,11 +48,13 @@ final class PartitionSender {
     private boolean troubled;
 
     PartitionSender(
+            TopicPartitioner topic,
             TopicPartition partition,
             ProducerConfig config,
             ClusterCaller caller,
             ProducerIds ids,
             BufferedBytes buffered) {
+        this.topic = topic;
         this.partition = partition;
         this.config = config;
         this.caller = caller;
@@ -83,6 +87,33 @@ final class PartitionSender {
         return all;
     }
 
+    boolean hasInFlight() {
+        return queue.hasInFlight();
+    }
+
+    /**
+     * Removes and returns the unsettled batches in their order, while none is in flight. A batch
+     * that may have been stored must not be stored in another partition too, so its failure is
+     * added to {@code afterwards} instead.
+     */
+    List<OutgoingBatch> surrender(List<Runnable> afterwards) {
+        MlogException problem =
+                new MlogException(
+                        ErrorCode.INVALID_RECORD,
+                        "the key.partitioner of topic %s changed while a batch was being retried"
+                                .formatted(partition.topic()));
+        List<OutgoingBatch> batches = new ArrayList<>();
+        for (OutgoingBatch batch : queue.surrender()) {
+            if (batch.outcomeUnknown()) {
+                afterwards.add(() -> fail(batch, PartitionSendQueue.doubtIncluded(batch, problem)));
+            } else {
+                batches.add(batch);
+            }
+        }
+        batches.addAll(recordBuffer.drain());
+        return batches;
+    }
+
     /** Fails everything unsettled and accepts no more records. */
     void abandon() {
         abandon(new MlogException(ErrorCode.NOT_READY, "this producer was closed"));
@@ -112,6 +143,10 @@ final class PartitionSender {
 
     private void run() {
         woken.set(false);
+        if (topic.isRerouting()) {
+            topic.reroute();
+            return;
+        }
         long nowNanos = caller.clock().getAsLong();
         while (true) {
             PartitionSendQueue.Step step = queue.next(nowNanos, recordBuffer::take);
@@ -272,6 +307,7 @@ final class PartitionSender {
                 caller.nodes().leaderRefused(partition, address, elsewhere);
                 settle(queue.postponed(batch, problem, elsewhere.isPresent(), now()));
             }
+            case INVALID_RECORD -> invalid(address, batch, problem);
             case REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
                     settle(queue.lost(batch, problem, now()));
             default ->
@@ -280,6 +316,27 @@ final class PartitionSender {
                                     ? queue.postponed(batch, problem, false, now())
                                     : queue.refused(batch, problem, now()));
         }
+    }
+
+    /** The batch stays in flight until the leader has shown whether it places keys differently. */
+    private void invalid(HostPort leader, OutgoingBatch batch, MlogException problem) {
+        if (!batch.hasHashedKey()) {
+            settle(queue.refused(batch, problem, now()));
+            return;
+        }
+        caller.once(leader, new DescribeTopic.Request(partition.topic(), false), attemptMs(batch))
+                .whenComplete(
+                        loudly((reply, _) -> {
+                            if (reply instanceof DescribeTopic.Response description) {
+                                topic.learn(description, now());
+                            }
+                            if (!batch.done().isDone()) {
+                                settle(
+                                        topic.isRerouting()
+                                                ? queue.postponed(batch, problem, true, now())
+                                                : queue.refused(batch, problem, now()));
+                            }
+                        }));
     }
 
     private void failed(HostPort address, OutgoingBatch batch, @Nullable Throwable failure) {

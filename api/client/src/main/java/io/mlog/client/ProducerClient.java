@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends records in batches and returns the partition and offset of each. Thread-safe.
@@ -41,9 +42,6 @@ import java.util.concurrent.TimeUnit;
 public final class ProducerClient implements AutoCloseable {
     /** How long a topic's known partitions are used before they are looked up again. */
     private static final long TOPIC_AGE_NANOS = TimeUnit.MINUTES.toNanos(5);
-
-    /** Memory of a waiting record besides its bytes. */
-    private static final int RECORD_MEMORY_BYTES = 100;
 
     private final ProducerConfig config;
     private final ClusterCaller caller;
@@ -75,9 +73,9 @@ public final class ProducerClient implements AutoCloseable {
     }
 
     /**
-     * Sends a record. The key determines the partition; records without a key rotate among the
-     * partitions. If the topic does not exist and the broker allows it, the topic is created with
-     * the defaults.
+     * Sends a record. The key and the topic's {@code key.partitioner} determine the partition;
+     * records without a key rotate among the partitions. If the topic does not exist and the broker
+     * allows it, the topic is created with the defaults.
      *
      * @return a future that completes with the record's partition and offset, or fails with {@link
      *     MlogException}
@@ -87,7 +85,7 @@ public final class ProducerClient implements AutoCloseable {
      *     producer is closed (NOT_READY)
      */
     public CompletableFuture<Acknowledged> send(String topic, NewRecord record) {
-        return add(partitioner(topic).choose(record), record).acknowledgement();
+        return add(partitioner(topic), null, record);
     }
 
     /**
@@ -115,7 +113,8 @@ public final class ProducerClient implements AutoCloseable {
      * @see #send(String, NewRecord)
      */
     public CompletableFuture<Acknowledged> send(TopicPartition partition, NewRecord record) {
-        List<PartitionSender> senders = partitioner(partition.topic()).senders();
+        TopicPartitioner topic = partitioner(partition.topic());
+        List<PartitionSender> senders = topic.senders();
         if (partition.partition() >= senders.size()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -123,7 +122,7 @@ public final class ProducerClient implements AutoCloseable {
                             .formatted(
                                     partition.topic(), partition.partition(), senders.size() - 1));
         }
-        return add(senders.get(partition.partition()), record).acknowledgement();
+        return add(topic, senders.get(partition.partition()), record);
     }
 
     /**
@@ -165,11 +164,17 @@ public final class ProducerClient implements AutoCloseable {
         }
     }
 
-    private RecordBuffer.Added add(PartitionSender sender, NewRecord record) {
+    private CompletableFuture<Acknowledged> add(
+            TopicPartitioner topic, @Nullable PartitionSender chosen, NewRecord record) {
         int sizeBytes = record.sizeBytes();
-        long reserved = sizeBytes + (long) RECORD_MEMORY_BYTES;
+        long reserved = RecordBuffer.reservedBytes(sizeBytes);
         buffered.reserve(reserved, caller.loop().inEventLoop() ? 0 : config.maxBlock().toMillis());
-        Optional<RecordBuffer.Added> added = sender.recordBuffer().add(record, sizeBytes, reserved);
+        PartitionSender sender;
+        Optional<RecordBuffer.Added> added;
+        synchronized (topic) {
+            sender = chosen == null ? topic.choose(record) : chosen;
+            added = sender.recordBuffer().add(record, sizeBytes, chosen != null);
+        }
         if (added.isEmpty()) {
             buffered.release(reserved);
             throw closedException();
@@ -177,7 +182,7 @@ public final class ProducerClient implements AutoCloseable {
         if (added.get().wake()) {
             sender.wake();
         }
-        return added.get();
+        return added.get().acknowledgement();
     }
 
     private TopicPartitioner partitioner(String topic) {
@@ -197,11 +202,13 @@ public final class ProducerClient implements AutoCloseable {
     private TopicPartitioner learn(String topic) {
         TopicName.check(topic);
         DescribeTopic.Response description = describeOrCreate(topic);
-        TopicPartitioner partitioner =
-                topics.computeIfAbsent(
-                        topic, name -> new TopicPartitioner(name, this::newSender, newSticky()));
-        partitioner.partitions(description.partitions().size(), caller.clock().getAsLong());
-        return partitioner;
+        return topics.computeIfAbsent(
+                topic,
+                name -> {
+                    var partitioner = new TopicPartitioner(name, this::newSender, newSticky());
+                    partitioner.learn(description, caller.clock().getAsLong());
+                    return partitioner;
+                });
     }
 
     /** Starts at a random partition, so that the records of short-lived producers also spread. */
@@ -236,15 +243,13 @@ public final class ProducerClient implements AutoCloseable {
     }
 
     private void refresh(TopicPartitioner known) {
-        known.partitions(known.senders().size(), caller.clock().getAsLong());
+        known.refreshing(caller.clock().getAsLong());
         caller.topic(known.topic(), false, caller.requestDeadline())
-                .thenAccept(description ->
-                        known.partitions(
-                                description.partitions().size(), caller.clock().getAsLong()));
+                .thenAccept(description -> known.learn(description, caller.clock().getAsLong()));
     }
 
-    private PartitionSender newSender(TopicPartition partition) {
-        return new PartitionSender(partition, config, caller, ids, buffered);
+    private PartitionSender newSender(TopicPartitioner topic, TopicPartition partition) {
+        return new PartitionSender(topic, partition, config, caller, ids, buffered);
     }
 
     /**
@@ -272,7 +277,7 @@ public final class ProducerClient implements AutoCloseable {
         return topics.values().stream().flatMap(topic -> topic.senders().stream()).toList();
     }
 
-    private static MlogException closedException() {
+    static MlogException closedException() {
         return new MlogException(ErrorCode.NOT_READY, "this producer was closed");
     }
 }

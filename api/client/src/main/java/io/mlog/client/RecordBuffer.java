@@ -19,6 +19,9 @@ final class RecordBuffer {
     /** Usual upper limit of a record's size in a batch besides its key, value and headers. */
     private static final int RECORD_OVERHEAD_BYTES = 12;
 
+    /** Memory of a waiting record besides its bytes. */
+    private static final int RECORD_MEMORY_BYTES = 100;
+
     private final ProducerConfig config;
     private final LongSupplier clock;
     private final ArrayDeque<OutgoingBatch> batches = new ArrayDeque<>();
@@ -38,8 +41,17 @@ final class RecordBuffer {
      */
     record Added(CompletableFuture<Acknowledged> acknowledgement, boolean wake) {}
 
-    /** Adds a record; empty when the buffer is closed. */
-    synchronized Optional<Added> add(NewRecord record, int sizeBytes, long reservedBytes) {
+    /** What a record of this size reserves in {@link BufferedBytes}. */
+    static long reservedBytes(int sizeBytes) {
+        return sizeBytes + (long) RECORD_MEMORY_BYTES;
+    }
+
+    /**
+     * Adds a record; empty when the buffer is closed.
+     *
+     * @param pinned whether the application chose the partition
+     */
+    synchronized Optional<Added> add(NewRecord record, int sizeBytes, boolean pinned) {
         if (closed) {
             return Optional.empty();
         }
@@ -56,7 +68,10 @@ final class RecordBuffer {
         }
         OutgoingBatch batch = batches.getLast();
         CompletableFuture<Acknowledged> acknowledgement =
-                batch.add(record, recordBytes, reservedBytes);
+                batch.add(record, recordBytes, reservedBytes(sizeBytes));
+        if (pinned) {
+            batch.pinLast();
+        }
         boolean full =
                 batch.count() >= config.maxBatchRecords()
                         || batch.bytes() >= config.maxBatchBytes();
@@ -95,6 +110,11 @@ final class RecordBuffer {
     /** Seals all batches, accepts no more records, and returns the remaining batches. */
     synchronized List<OutgoingBatch> close() {
         closed = true;
+        return drain();
+    }
+
+    /** Removes and returns the batches that were not taken. */
+    synchronized List<OutgoingBatch> drain() {
         List<OutgoingBatch> left = seal();
         batches.clear();
         return left;

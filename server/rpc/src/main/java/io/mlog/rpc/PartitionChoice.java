@@ -1,7 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.model.KeyHash;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.StickyPartitioner;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Chooses the partition for records whose producer has not chosen one: by the key's hash, like
- * Kafka's clients; without a key one partition for a while, then the next. Any thread.
+ * Chooses the partition for records whose producer has not chosen one: by the topic's {@code
+ * key.partitioner}; without a key one partition for a while, then the next. Any thread.
  */
 public final class PartitionChoice {
     /** The most records for one partition before the next one is chosen. */
@@ -24,14 +24,14 @@ public final class PartitionChoice {
      * @param wanted partition in the request
      * @param records the batch; the key of its first record decides
      */
-    int choose(OptionalInt wanted, List<NewRecord> records, TopicImage topic) {
+    int choose(OptionalInt wanted, List<NewRecord> records, TopicImage topic, KeyPartitioner hash) {
         if (wanted.isPresent()) {
             return wanted.getAsInt();
         }
         int partitions = topic.partitions().size();
         Bytes key = records.getFirst().key();
         if (key != null) {
-            return KeyHash.partition(key.toByteArray(), partitions);
+            return hash.partition(key.toByteArray(), partitions);
         }
         long bytes = records.stream().mapToLong(NewRecord::sizeBytes).sum();
         return keyless.of(topic.id()).choose(records.size(), bytes, partitions);

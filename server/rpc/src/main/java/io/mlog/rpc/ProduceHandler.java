@@ -1,8 +1,10 @@
 package io.mlog.rpc;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.BatchEncoder;
@@ -149,9 +151,10 @@ final class ProduceHandler {
                     "topic %s has partitions 0 to %d, so there is no partition %d"
                             .formatted(order.topic, partitions - 1, order.partition.getAsInt()));
         }
+        KeyPartitioner hash = KeySettings.of(services.topics().metadata(), topic).partitioner();
         TopicPartition partition =
                 new TopicPartition(
-                        order.topic, choice.choose(order.partition, order.records, topic));
+                        order.topic, choice.choose(order.partition, order.records, topic, hash));
         long nowMs = clock.millis();
         ByteBuffer batch =
                 order.records instanceof BatchedRecords batched

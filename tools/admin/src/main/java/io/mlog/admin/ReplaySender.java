@@ -5,7 +5,6 @@ import io.mlog.client.ClusterCaller;
 import io.mlog.client.Deadline;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
-import io.mlog.model.KeyHash;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
@@ -101,11 +100,12 @@ final class ReplaySender {
         FetchedRecord source = original.orElse(letter.record());
         Optional<List<RecordHeader>> headers =
                 original.map(FetchedRecord::headers).or(letter::headers);
-        if (partition >= partitions) {
+        // The original may be older than the topic's key.partitioner.
+        if (partition >= partitions || topic.keyPartitioner().isPresent()) {
             partition =
                     source.key() == null
                             ? partition % partitions
-                            : KeyHash.partition(source.key().toByteArray(), partitions);
+                            : topic.partitioner().partition(source.key().toByteArray(), partitions);
         }
         // With its old timestamp, retention could delete the record before a worker receives it.
         NewRecord record = new NewRecord(source.key(), source.value(), headers.orElse(List.of()));

@@ -3,12 +3,12 @@ package io.mlog.console;
 import io.mlog.client.SameObject;
 import io.mlog.client.Schemas;
 import io.mlog.console.registry.ValueEncoder;
-import io.mlog.model.KeyHash;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CreateTopic;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.Produce;
@@ -105,7 +105,8 @@ final class Commands {
         RecordLine line =
                 RecordLine.read(Bytes.of(body))
                         .orElseThrow(() -> Query.refusal("the request body contains no record"));
-        int partitions = visit.admin().describeTopic(topic).partitions().size();
+        DescribeTopic.Response described = visit.admin().describeTopic(topic);
+        int partitions = described.partitions().size();
         NewRecord record = encoded(visit, query, line.record());
         Bytes key = record.key();
         int partition =
@@ -113,7 +114,7 @@ final class Commands {
                         .orElse(
                                 key == null
                                         ? ThreadLocalRandom.current().nextInt(partitions)
-                                        : KeyHash.partition(key.toByteArray(), partitions));
+                                        : described.partitioner().partition(key.toByteArray(), partitions));
         return visit.admin().produce(new TopicPartition(topic, partition), record);
     }
 

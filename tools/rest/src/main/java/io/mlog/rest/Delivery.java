@@ -2,7 +2,6 @@ package io.mlog.rest;
 
 import io.mlog.client.Records;
 import io.mlog.model.Acks;
-import io.mlog.model.KeyHash;
 import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
@@ -65,8 +64,9 @@ final class Delivery {
                                                     1,
                                                     posted.record().sizeBytes(),
                                                     topic.partitions())
-                                            : KeyHash.partition(
-                                                    key.toByteArray(), topic.partitions()));
+                                            : topic.partitioner()
+                                                    .partition(
+                                                            key.toByteArray(), topic.partitions()));
             try {
                 topic.checkPartition(partition);
             } catch (Problem problem) {

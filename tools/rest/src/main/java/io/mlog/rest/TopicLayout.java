@@ -1,11 +1,13 @@
 package io.mlog.rest;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.DescribeTopic;
 
 /** What reading and writing need from a topic's description. */
-record TopicLayout(String name, TopicId id, int partitions, long maxBatchBytes) {
+record TopicLayout(
+        String name, TopicId id, int partitions, long maxBatchBytes, KeyPartitioner partitioner) {
     private static final long DEFAULT_BATCH_BYTES = 1 << 20;
 
     static TopicLayout of(DescribeTopic.Response topic) {
@@ -18,7 +20,8 @@ record TopicLayout(String name, TopicId id, int partitions, long maxBatchBytes) 
                         .flatMap(config -> config.value().stream())
                         .mapToLong(Long::parseLong)
                         .findFirst()
-                        .orElse(DEFAULT_BATCH_BYTES));
+                        .orElse(DEFAULT_BATCH_BYTES),
+                topic.partitioner());
     }
 
     void checkPartition(int partition) {

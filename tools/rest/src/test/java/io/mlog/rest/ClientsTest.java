@@ -11,6 +11,7 @@ import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.Acks;
 import io.mlog.model.HostPort;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.Bytes;
@@ -146,7 +147,7 @@ class ClientsTest {
         gone.finished().complete(null);
         Delivery delivery =
                 new Delivery(
-                        new TopicLayout("orders", new TopicId(1, 2), 1, 1000),
+                        new TopicLayout("orders", new TopicId(1, 2), 1, 1000, KeyPartitioner.ANY),
                         List.of(
                                 new PostedRecord(
                                         0, 0, OptionalInt.empty(), NewRecord.of(Bytes.utf8("a")))),

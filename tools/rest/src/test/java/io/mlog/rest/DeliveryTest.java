@@ -2,6 +2,7 @@ package io.mlog.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.StickyPartitioner;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.NewRecord;
@@ -50,7 +51,9 @@ final class DeliveryTest {
     }
 
     private List<Integer> post(int topic, int partitions, int records) {
-        TopicLayout layout = new TopicLayout("t" + topic, new TopicId(1, topic), partitions, 1000);
+        TopicLayout layout =
+                new TopicLayout(
+                        "t" + topic, new TopicId(1, topic), partitions, 1000, KeyPartitioner.ANY);
         NewRecord record = NewRecord.of("x".repeat(200));
         List<PostedRecord> posted =
                 IntStream.range(0, records)

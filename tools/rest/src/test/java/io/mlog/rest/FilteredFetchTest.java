@@ -8,6 +8,7 @@ import io.mlog.fixtures.rpc.FakeBroker;
 import io.mlog.fixtures.rpc.FakeBroker.Verdict;
 import io.mlog.fixtures.rpc.FakeLogs;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ErrorResponse;
@@ -133,7 +134,12 @@ final class FilteredFetchTest {
     }
 
     private FilteredFetch.Found run() {
-        return new FilteredFetch(client, new TopicLayout("orders", ID, 1, 1000), 0, 3, 10)
+        return new FilteredFetch(
+                        client,
+                        new TopicLayout("orders", ID, 1, 1000, KeyPartitioner.ANY),
+                        0,
+                        3,
+                        10)
                 .run(RecordFilter.ofKey(Bytes.utf8("k")), 100, 1000);
     }
 }

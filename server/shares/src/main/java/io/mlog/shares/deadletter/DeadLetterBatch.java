@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,10 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
     /** Replaces the builder for one record that fits only when it is compressed. */
     private @Nullable ByteBuffer compressed;
 
+    /** Null if the topic accepts a key in any partition. */
+    private @Nullable ToIntFunction<ByteBuffer> placement;
+
+    private OptionalInt partition = OptionalInt.empty();
     private int neededBytes;
     private int range;
     private long nextOffset;
@@ -49,6 +55,16 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
         builder = new RecordBatchBuilder(Math.min(INITIAL_BYTES, maxBytes), maxBytes);
         builder.reset(Codec.NONE);
         nextOffset = letters.ranges().getFirst().firstOffset();
+    }
+
+    /** Ends the batch before a key that belongs in another partition than its earlier keys. */
+    void placeKeys(ToIntFunction<ByteBuffer> partitionOfKey) {
+        placement = partitionOfKey;
+    }
+
+    /** The partition that the batch's keys require, if any. */
+    OptionalInt partition() {
+        return partition;
     }
 
     /** Whether no further record is wanted. */
@@ -107,6 +123,15 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
      * @param codec of the record's own batch
      */
     private void add(LogRecord record, Codec codec, Room memory) {
+        ByteBuffer key = record.key();
+        if (placement != null && key != null) {
+            int required = placement.applyAsInt(key);
+            if (required != partition.orElse(required)) {
+                complete = true;
+                return;
+            }
+            partition = OptionalInt.of(required);
+        }
         boolean fits = builder.append(timestampMs, record.key(), record.value(), headers(record));
         // As in Kafka, an uncompressed record stays so, unless it would then stop its partition.
         boolean mayCompress = codec != Codec.NONE || letters.waits();

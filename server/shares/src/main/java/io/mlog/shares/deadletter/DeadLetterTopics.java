@@ -2,6 +2,7 @@ package io.mlog.shares.deadletter;
 
 import io.mlog.core.access.UserGroups;
 import io.mlog.core.metadata.image.DeadLetterConfigs;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.KafkaErrors;
@@ -105,6 +106,11 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                         .orElse(rules.defaultMaxBatchBytes());
         DeadLetterBatch batch =
                 new DeadLetterBatch(letters, maxBatchBytes, broker.recordClock().millis());
+        int partitions = topic.partitions().size();
+        KeySettings keys = KeySettings.of(broker.image(), topic);
+        if (keys.hasPartitioner()) {
+            batch.placeKeys(key -> keys.partitioner().partition(key, partitions));
+        }
         if (letters.copy()) {
             copyRecords(letters, batch);
         } else {
@@ -124,7 +130,7 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                                             "--config",
                                             "max.message.bytes=" + batch.sufficientBytes())));
         }
-        int partition = letters.source().partition() % topic.partitions().size();
+        int partition = batch.partition().orElse(letters.source().partition() % partitions);
         produce(new TopicPartition(topic.name(), partition), batch.build());
         return batch.lastOffset();
     }

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
@@ -106,6 +108,27 @@ class DeadLetterTopicsTest {
         assertThat(write(true, 1, 1, 3, 4, 10, 10).join()).isEqualTo(10);
 
         assertThat(copies()).containsExactly("1 k1 v1", "3 k3 v3", "4 k4 v4", "10 k10 v10");
+    }
+
+    @Test
+    void deadLettersFollowThePartitionerOfTheirTopic() {
+        topic = "dlq.keyed";
+        broker.raiseLevel(MetadataLevel.KEYED_TOPICS);
+        broker.topic(topic, 3, 1, 0, Map.of(ENABLE, "true", "key.partitioner", "crc32"));
+        log.append(12);
+
+        for (long next = 0; next < 12; ) {
+            next = write(true, next, 11).join() + 1;
+        }
+
+        assertThat(records.produced)
+                .allSatisfy(command -> {
+                    var part = command.partitions().getFirst();
+                    assertThat(MemoryRecords.readableRecords(part.batches()).records())
+                            .extracting(record -> KeyPartitioner.CRC32.partition(record.key(), 3))
+                            .containsOnly(part.partition().partition());
+                });
+        assertThat(copies()).hasSize(12).doesNotHaveDuplicates();
     }
 
     @Test

@@ -131,7 +131,8 @@ public final class BenchCommand implements Callable<Integer> {
             try {
                 Tally tally = new Tally(runId, topic.endOffsets(timeout()));
                 report.notice(describe(load, tally.partitions().size(), clients));
-                BenchResult result = run(load, tally, clients, report);
+                BenchKeys keys = new BenchKeys(topic.partitioner(), tally.partitions().size());
+                BenchResult result = run(load, keys, tally, clients, report);
                 report.result(result);
                 return result.passed();
             } finally {
@@ -145,11 +146,12 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private BenchResult run(Load load, Tally tally, Clients clients, BenchReport report)
+    private BenchResult run(
+            Load load, BenchKeys keys, Tally tally, Clients clients, BenchReport report)
             throws ExecutionException, InterruptedException {
         try (BenchRun run = new BenchRun(load, tally, report, timeout(), () -> interrupted);
                 PacedProducer producer =
-                        new PacedProducer(clients.producer(), topicName(), load, tally)) {
+                        new PacedProducer(clients.producer(), topicName(), keys, load, tally)) {
             producer.connect();
             run.joinGroup(clients.consumer(), topicName());
             return run.run(producer);

@@ -1,6 +1,7 @@
 package io.mlog.cli.bench;
 
 import io.mlog.cli.terminal.Failure;
+import io.mlog.model.KeyPartitioner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,12 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DeleteConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DeleteTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -59,6 +63,19 @@ final class BenchTopic implements AutoCloseable {
         return admin.describeTopics(List.of(name)).allTopicNames().get().values().stream()
                 .mapToInt(topic -> topic.partitions().size())
                 .sum();
+    }
+
+    /** The topic's {@code key.partitioner}; ANY on Kafka, or if the configs cannot be read. */
+    KeyPartitioner partitioner() throws InterruptedException {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        try {
+            Config configs = admin.describeConfigs(List.of(topic)).all().get().get(topic);
+            ConfigEntry entry = configs == null ? null : configs.get("key.partitioner");
+            return KeyPartitioner.of(entry == null ? "" : String.valueOf(entry.value()));
+        } catch (ExecutionException notPermitted) {
+            // A broker that rejects a key names the partitioner in its error.
+            return KeyPartitioner.ANY;
+        }
     }
 
     /** The end offset of each partition. Waits until a new topic's leaders respond. */

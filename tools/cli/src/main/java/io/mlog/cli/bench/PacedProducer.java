@@ -1,6 +1,5 @@
 package io.mlog.cli.bench;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,11 +24,14 @@ final class PacedProducer implements AutoCloseable {
     private final String topic;
     private final Load load;
     private final Tally tally;
+    private final BenchKeys keys;
     private final byte[] random;
     private @Nullable Thread thread;
     private volatile boolean stopped;
 
-    PacedProducer(Map<String, String> properties, String topic, Load load, Tally tally) {
+    PacedProducer(
+            Map<String, String> properties, String topic, BenchKeys keys, Load load, Tally tally) {
+        this.keys = keys;
         this.topic = topic;
         this.load = load;
         this.tally = tally;
@@ -84,7 +86,7 @@ final class PacedProducer implements AutoCloseable {
     private void send(long index, byte[] value, long dueNanos) {
         int partition = (int) (index % tally.partitions().size());
         long number = index / tally.partitions().size();
-        byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(index).array();
+        byte[] key = keys.next(partition);
         tally.stamp(value, number, dueNanos);
         tally.sent.increment();
         producer.send(
