@@ -14,6 +14,7 @@ import io.mlog.services.topics.ConfigEntry.Fallback;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Describes a topic's configs, each with its source and the values that it overrides. */
@@ -87,9 +88,9 @@ public final class TopicConfigEntries {
                 values.add(0, new Fallback(own, ConfigEntry.Source.ALL_BROKERS));
             }
         }
-        String permitted =
-                KeySettings.of(topic.configs()).permitted(config.name(), values.getFirst().value());
-        if (own == null && !permitted.equals(values.getFirst().value())) {
+        String value = Objects.requireNonNullElse(values.getFirst().value(), "");
+        String permitted = KeySettings.of(topic.configs()).permitted(config.name(), value);
+        if (own == null && !permitted.equals(value)) {
             values.addFirst(new Fallback(permitted, ConfigEntry.Source.DEFAULT));
         }
         return values;

@@ -4,6 +4,7 @@ import io.mlog.core.metadata.image.ClusterDefaults;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.ImageReplay;
 import io.mlog.core.metadata.image.KeptImage;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.TopicImage;
@@ -94,8 +95,7 @@ final class IntendedSettings {
             String topic, Map<String, String> defaults, Map<String, String> own) {
         Map<String, String> values = new HashMap<>(defaults);
         values.keySet().removeIf(config -> !ClusterDefaults.isInherited(topic, config));
-        values.putAll(own);
-        return values;
+        return KeySettings.effective(values, own);
     }
 
     /** The sources are declared from the strongest to the weakest. */

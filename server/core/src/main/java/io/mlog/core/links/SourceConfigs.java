@@ -1,5 +1,6 @@
 package io.mlog.core.links;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.MlogException;
 import java.util.HashMap;
@@ -15,7 +16,8 @@ import java.util.regex.Pattern;
  *
  * <p>Effective values are copied, because the defaults differ: Kafka's retention of seven days
  * would otherwise become unlimited. Replication, throttling, tiering and deletion protection stay
- * local decisions.
+ * local decisions. So do the {@link KeySettings} if the source does not have them, as Kafka does
+ * not; they then also limit the values that are copied.
  *
  * @param effective all values, including defaults
  * @param own the names that the topic sets itself
@@ -52,7 +54,12 @@ public record SourceConfigs(Map<String, String> effective, Set<String> own) {
     public Map<String, String> changes(
             Map<String, String> localOwn, Map<String, String> localEffective) {
         Map<String, String> changes = new TreeMap<>();
-        copied().forEach((name, value) -> {
+        KeySettings keys =
+                effective.containsKey(TopicConfigs.KEY_PARTITIONER)
+                        ? KeySettings.NONE
+                        : KeySettings.of(localOwn);
+        copied().forEach((name, ofSource) -> {
+            String value = keys.permitted(name, ofSource);
             boolean stored = own.contains(name) || PINNED.contains(name);
             if (!value.equals((stored ? localOwn : localEffective).get(name))) {
                 changes.put(name, value);

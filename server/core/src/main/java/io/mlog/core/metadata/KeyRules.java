@@ -4,6 +4,7 @@ import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
 import static io.mlog.core.metadata.image.TopicConfigs.DEDUPLICATION_WINDOW_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.KEY_CONDITIONS;
 import static io.mlog.core.metadata.image.TopicConfigs.KEY_INDEX;
+import static io.mlog.core.metadata.image.TopicConfigs.MAX_COMPACTION_LAG_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.MESSAGE_TIMESTAMP_TYPE;
 import static io.mlog.core.metadata.image.TopicConfigs.MIN_COMPACTION_LAG_MS;
 import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_BYTES;
@@ -23,11 +24,11 @@ import java.util.List;
 import java.util.Map;
 
 /** The rules for a topic with {@link KeySettings}. The checks throw {@link MlogException}. */
-public final class KeyRules {
+final class KeyRules {
     private KeyRules() {}
 
     /** Checks a topic's own configs, which are in canonical spelling, against each other. */
-    public static void checkConfigs(String topic, Map<String, String> configs) {
+    static void checkConfigs(String topic, Map<String, String> configs) {
         KeySettings keys = KeySettings.of(configs);
         if (keys.hasPartitioner() && InternalTopics.contains(topic)) {
             throw invalid(
@@ -49,13 +50,12 @@ public final class KeyRules {
                     "%s measures the age of an ID by the broker's clock: also set message.timestamp.type=LogAppendTime on the topic"
                             .formatted(strictest(keys)));
         }
-        String policy = configs.getOrDefault(CLEANUP_POLICY, "delete");
-        if (policy.contains("delete")) {
+        if (configs.getOrDefault(CLEANUP_POLICY, "delete").contains("delete")) {
             requirePermitted(keys, configs, RETENTION_MS, "deletes IDs within the window");
             requirePermitted(keys, configs, RETENTION_BYTES, "can delete IDs within the window");
         }
-        if (policy.contains("compact")) {
-            requirePermitted(keys, configs, MIN_COMPACTION_LAG_MS, "removes IDs within the window");
+        for (String lag : List.of(MIN_COMPACTION_LAG_MS, MAX_COMPACTION_LAG_MS)) {
+            requirePermitted(keys, configs, lag, "lets compaction remove IDs within the window");
         }
     }
 

@@ -39,6 +39,37 @@ final class SourceConfigsTest {
         assertThat(configs.unsupported()).isEmpty();
     }
 
+    private static final Map<String, String> KEYED =
+            Map.of(
+                    "key.partitioner", "crc32",
+                    "key.index", "true",
+                    "deduplication.window.ms", "1000",
+                    "message.timestamp.type", "LogAppendTime");
+
+    @Test
+    void keyConfigsThatKafkaLacksStayAndLimitWhatIsCopied() {
+        SourceConfigs kafka =
+                new SourceConfigs(
+                        Map.of("message.timestamp.type", "CreateTime", "retention.ms", "5"),
+                        Set.of());
+
+        assertThat(kafka.changes(KEYED, KEYED)).isEqualTo(Map.of("retention.ms", "1000"));
+    }
+
+    @Test
+    void keyConfigsFollowASourceThatHasThem() {
+        Map<String, String> off =
+                Map.of(
+                        "key.partitioner", "any",
+                        "key.index", "false",
+                        "deduplication.window.ms", "0",
+                        "message.timestamp.type", "CreateTime");
+
+        assertThat(new SourceConfigs(KEYED, KEYED.keySet()).changes(Map.of(), off))
+                .isEqualTo(KEYED);
+        assertThat(new SourceConfigs(off, Set.of()).changes(KEYED, KEYED)).isEqualTo(off);
+    }
+
     @Test
     void theOldTimestampLimitAppliesUnlessItsSuccessorIsSet() {
         SourceConfigs configs =

@@ -4,6 +4,7 @@ import static io.mlog.links.cutover.MovingTopic.listed;
 import static java.util.Objects.requireNonNull;
 
 import io.mlog.core.metadata.command.LinkStep;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.LinkState;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
@@ -138,6 +139,11 @@ final class KafkaRollback implements Rollback.Steps {
                                                 topic.image()
                                                         .configs()
                                                         .get(TopicConfigs.MESSAGE_TIMESTAMP_TYPE)))
+                        .names());
+        mention(
+                warnings,
+                "the source does not check the partitions, conditions and IDs of new records in %s, and has no lookups by key",
+                topics.where(topic -> KeySettings.of(topic.image().configs()).hasPartitioner())
                         .names());
     }
 

@@ -4,6 +4,7 @@ import static io.mlog.core.metadata.image.TopicConfigs.CLEANUP_POLICY;
 import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_STORAGE_ENABLE;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.Plural;
@@ -320,6 +321,6 @@ final class TopicPlanner {
 
     private static Map<String, String> effective(
             Map<String, String> defaults, Map<String, String> own) {
-        return ConfigDiff.over(defaults, ConfigDiff.over(NOT_INHERITED, own));
+        return KeySettings.effective(defaults, ConfigDiff.over(NOT_INHERITED, own));
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.core.metadata.image;
 
 import io.mlog.model.KeyPartitioner;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -48,7 +49,11 @@ public record KeySettings(
                 partitioner,
                 true,
                 "true".equals(configs.get(TopicConfigs.KEY_CONDITIONS)),
-                window.matches("\\d{1,18}") ? Long.parseLong(window) : 0);
+                isNumber(window) ? Long.parseLong(window) : 0);
+    }
+
+    private static boolean isNumber(String value) {
+        return value.matches("\\d{1,18}");
     }
 
     /** Whether the leader rejects a key that belongs to another partition. */
@@ -65,6 +70,16 @@ public record KeySettings(
         return conditions || deduplicates();
     }
 
+    /** The effective configs of a topic that sets {@code own}, with these defaults. */
+    public static Map<String, String> effective(
+            Map<String, String> defaults, Map<String, String> own) {
+        KeySettings keys = of(own);
+        Map<String, String> values = new HashMap<>(defaults);
+        values.replaceAll(keys::permitted);
+        values.putAll(own);
+        return values;
+    }
+
     /** The value nearest to {@code value} that the topic config may have with these settings. */
     public String permitted(String config, String value) {
         if (config.equals(TopicConfigs.UNCLEAN_LEADER_ELECTION)) {
@@ -74,11 +89,14 @@ public record KeySettings(
             return value;
         }
         return switch (config) {
-            case TopicConfigs.RETENTION_BYTES -> Long.parseLong(value) < 0 ? value : "-1";
-            case TopicConfigs.RETENTION_MS, TopicConfigs.MIN_COMPACTION_LAG_MS -> {
-                long ms = Long.parseLong(value);
-                yield ms < 0 ? value : Long.toString(Math.max(ms, deduplicationWindowMs));
-            }
+            case TopicConfigs.RETENTION_BYTES -> value.startsWith("-") ? value : "-1";
+            case TopicConfigs.MESSAGE_TIMESTAMP_TYPE -> "LogAppendTime";
+            case TopicConfigs.RETENTION_MS,
+                    TopicConfigs.MIN_COMPACTION_LAG_MS,
+                    TopicConfigs.MAX_COMPACTION_LAG_MS ->
+                    isNumber(value) && Long.parseLong(value) < deduplicationWindowMs
+                            ? Long.toString(deduplicationWindowMs)
+                            : value;
             default -> value;
         };
     }
