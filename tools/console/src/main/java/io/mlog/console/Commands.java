@@ -14,6 +14,7 @@ import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.RecordLine;
 import io.mlog.services.text.Unit;
+import io.mlog.services.topics.KeyedTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,9 @@ final class Commands {
                                 query.text("topic"),
                                 query.optionalInt("replicas"),
                                 query.optionalInt("partitions"),
-                                configs(query)))
+                                query.flag("keyed")
+                                        ? KeyedTopics.ofNewTopic(configs(query))
+                                        : configs(query)))
                 .topic();
     }
 
@@ -114,7 +117,9 @@ final class Commands {
                         .orElse(
                                 key == null
                                         ? ThreadLocalRandom.current().nextInt(partitions)
-                                        : described.partitioner().partition(key.toByteArray(), partitions));
+                                        : described
+                                                .partitioner()
+                                                .partition(key.toByteArray(), partitions));
         return visit.admin().produce(new TopicPartition(topic, partition), record);
     }
 

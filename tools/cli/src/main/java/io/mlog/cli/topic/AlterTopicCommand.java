@@ -2,8 +2,12 @@ package io.mlog.cli.topic;
 
 import io.mlog.cli.apply.LossCheck;
 import io.mlog.cli.terminal.ConfirmedCommand;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.protocol.AlterTopic;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.services.text.Unit;
+import io.mlog.services.topics.KeyedTopics;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,15 +46,24 @@ final class AlterTopicCommand extends ConfirmedCommand {
                             + " repeated.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
+    @Option(
+            names = "--keyed",
+            description =
+                    "Enable lookups by key, conditional appends and deduplication by ID for one"
+                            + " hour. The topic then uses LogAppendTime and cannot gain partitions. Its"
+                            + " retention and compaction stay. --config overrides these configs.")
+    private boolean keyed;
+
     @Override
     protected int run() {
         String name = topic.name();
-        if (partitions.isEmpty() && configs.isEmpty()) {
+        if (partitions.isEmpty() && configs.isEmpty() && !keyed) {
             throw new ParameterException(
                     spec.commandLine(), "nothing to alter: give --config or --partitions");
         }
         Map<String, Optional<String>> changes = new LinkedHashMap<>();
-        Unit.plain(configs)
+        Map<String, String> chosen = Unit.plain(configs);
+        (keyed ? KeyedTopics.ofExistingTopic(presentConfigs(name), chosen) : chosen)
                 .forEach((config, value) ->
                         changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
         AlterTopic.Request request =
@@ -69,6 +82,24 @@ final class AlterTopicCommand extends ConfirmedCommand {
                 "configs",
                 new TreeMap<>(altered.configs()));
         TieringWarning.print(admin(), name, configs, spec.commandLine().getErr());
+        if (keyed && KeyedTopics.expiresValues(presentConfigs(name))) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "warning: a key of %s becomes absent when retention deletes its last record; to keep every key, set retention.ms=-1 and retention.bytes=-1"
+                                    .formatted(name));
+        }
         return 0;
+    }
+
+    private Map<String, String> presentConfigs(String name) {
+        DescribeTopic.Response described = admin().describeTopic(name);
+        Map<String, String> present = new HashMap<>();
+        described
+                .configs()
+                .forEach(each -> each.value().ifPresent(value -> present.put(each.name(), value)));
+        // ACLs can hide the configs, but not the partitioner.
+        present.put(TopicConfigs.KEY_PARTITIONER, described.partitioner().configValue());
+        return present;
     }
 }

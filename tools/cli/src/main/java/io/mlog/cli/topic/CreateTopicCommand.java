@@ -6,6 +6,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicName;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.services.text.Unit;
+import io.mlog.services.topics.KeyedTopics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,8 @@ import picocli.CommandLine.Option;
         footer = {
             "  mlog topic create orders payments",
             "  mlog topic create orders --partitions 6 --replication-factor 3 --if-not-exists",
-            "  mlog topic create orders --config retention.ms=7d"
+            "  mlog topic create orders --config retention.ms=7d",
+            "  mlog topic create accounts --partitions 3 --keyed"
         })
 final class CreateTopicCommand extends AdminCommand {
     @Mixin private TopicsOption topics = new TopicsOption();
@@ -49,6 +51,14 @@ final class CreateTopicCommand extends AdminCommand {
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
+            names = "--keyed",
+            description =
+                    "Enable lookups by key, conditional appends and deduplication by ID for one"
+                            + " hour. The topic keeps all records, uses LogAppendTime and cannot gain"
+                            + " partitions. --config overrides these configs.")
+    private boolean keyed;
+
+    @Option(
             names = "--if-not-exists",
             description = "Succeed without changes if the topic already exists.")
     private boolean ifNotExists;
@@ -61,6 +71,7 @@ final class CreateTopicCommand extends AdminCommand {
     }
 
     private void create(String name) {
+        Map<String, String> chosen = Unit.plain(configs);
         try {
             CreateTopic.Response created =
                     admin().createTopic(
@@ -68,7 +79,7 @@ final class CreateTopicCommand extends AdminCommand {
                                             name,
                                             number(replicas),
                                             number(partitions),
-                                            Unit.plain(configs)));
+                                            keyed ? KeyedTopics.ofNewTopic(chosen) : chosen));
             output.tell(
                     TopicText.created(created),
                     "topic",

@@ -9,17 +9,21 @@ import { PreviewedDialog } from './preview.js';
 import { mlog } from './shell.js';
 
 export function CreateTopic({ onClose }) {
-  const [{ configs, ...shape }, field] = useForm({ topic: '', partitions: '1', configs: '' });
+  const [{ configs, ...shape }, field, set] = useForm({ topic: '', partitions: '1', configs: '' });
   const run = async () => go(topicUrl(await command('create-topic', shape, configs)));
   const config = configs.split('\n').map(line => line.trim().replace(/\s*=\s*/, '='));
   return html`
     <${Dialog} title="Create a topic" verb="Create" run=${run} onClose=${onClose}
-      shell=${mlog('topic create', { topic: shape.topic, partitions: shape.partitions, 'replication-factor': shape.replicas, config })}>
+      shell=${mlog('topic create', { topic: shape.topic, partitions: shape.partitions, 'replication-factor': shape.replicas, keyed: Boolean(shape.keyed), config })}>
       <${Field} label="Name" required ...${field('topic')} />
       <div class="fields">
         <${Field} label="Partitions" type="number" min="1" ...${field('partitions')} />
         <${Field} label="Replication factor" type="number" min="1" placeholder="default" ...${field('replicas')} />
       </div>
+      <label class="check">
+        <input type="checkbox" checked=${Boolean(shape.keyed)} onChange=${event => set('keyed', event.target.checked ? 1 : '')} />
+        Keyed: lookups, conditions and deduplication. Keeps all records, and cannot gain partitions.
+      </label>
       <label>
         <span>Topic configs, one per line</span>
         <textarea rows="2" placeholder="retention.ms=7d" ...${field('configs')} />
