@@ -171,6 +171,7 @@ public final class LocalRecords implements RecordService {
                     headers != null && CheckedAppends.isNeeded(headers, keys, command, part);
             RegistryWrites authorizer = registryAuthorizerFor(part, command.caller());
             if (bad.isPresent()) {
+                partition.writer().countRejection(bad.get());
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
             } else if (authorizer == null
                     && !checked

@@ -4,6 +4,7 @@ import io.mlog.core.producer.TransactionGuards;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
+import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordsSlice;
@@ -190,6 +191,11 @@ public final class PartitionWriter implements CoordinatorLog {
                 leader.admission().missed(batch, batch.position(), replica.nowMs());
             }
         });
+    }
+
+    /** Keeps the reason for {@code mlog why}, because librdkafka reports only the error code. */
+    void countRejection(BadRecords bad) {
+        replica.countRejection(bad.code(), bad.message());
     }
 
     /** See {@link ProducerAdmission#rejected}. Takes no lock. */

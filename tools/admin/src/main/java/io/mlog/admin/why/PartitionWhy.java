@@ -3,6 +3,7 @@ package io.mlog.admin.why;
 import io.mlog.client.why.HoldingTransaction;
 import io.mlog.client.why.Phrases;
 import io.mlog.model.Elapsed;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
@@ -314,7 +315,7 @@ final class PartitionWhy {
         }
         log.refusals().stream()
                 .filter(each -> nowMs - each.lastMs() < RECENT_MS)
-                .forEach(this::refused);
+                .forEach(each -> say(rejected(each, "", nowMs)));
     }
 
     private void remote(DescribeTopic.Log log, DescribeTopic.Remote remote) {
@@ -378,14 +379,24 @@ final class PartitionWhy {
                                 "If it does not catch up, it will be removed from the ISR and the other replicas will continue without it."));
     }
 
-    private void refused(DescribeTopic.Refusals refusals) {
-        say(
-                "Rejected %s with %s, most recently %s ago: %s"
-                        .formatted(
-                                Plural.of(refusals.count(), "request"),
-                                refusals.code(),
-                                Elapsed.of(nowMs - refusals.lastMs()),
-                                refusals.message()));
+    /** The recent rejection of invalid records, which an otherwise healthy partition can have. */
+    static Optional<String> invalidRecords(DescribeTopic.Partition partition, long nowMs) {
+        return partition.log().stream()
+                .flatMap(log -> log.refusals().stream())
+                .filter(each -> each.code().equals(ErrorCode.INVALID_RECORD.name()))
+                .filter(each -> nowMs - each.lastMs() < RECENT_MS)
+                .findFirst()
+                .map(each -> rejected(each, " for partition " + partition.partition(), nowMs));
+    }
+
+    private static String rejected(DescribeTopic.Refusals refusals, String where, long nowMs) {
+        return "Rejected %s%s with %s, most recently %s ago: %s"
+                .formatted(
+                        Plural.of(refusals.count(), "request"),
+                        where,
+                        refusals.code(),
+                        Elapsed.of(nowMs - refusals.lastMs()),
+                        refusals.message());
     }
 
     private Optional<DescribeTopic.Follower> follower(String node) {

@@ -80,6 +80,12 @@ public final class Why {
                                                         "partitions need")
                                                 + " attention"));
         topic.link().ifPresent(link -> sentences.add(link.sentence()));
+        if (ailing.isEmpty()) {
+            topic.partitions().stream()
+                    .flatMap(each -> PartitionWhy.invalidRecords(each, nowMs).stream())
+                    .findFirst()
+                    .ifPresent(sentences::add);
+        }
         long leaderless = ailing.stream().filter(each -> each.leaderNodeId().isEmpty()).count();
         if (leaderless > 0) {
             sentences.add(

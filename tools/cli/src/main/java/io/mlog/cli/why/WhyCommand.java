@@ -2,6 +2,7 @@ package io.mlog.cli.why;
 
 import io.mlog.admin.Examination;
 import io.mlog.admin.Inspector;
+import io.mlog.admin.SplitKeys;
 import io.mlog.admin.Survey;
 import io.mlog.cli.terminal.AdminCommand;
 import io.mlog.cli.terminal.Printable;
@@ -67,12 +68,19 @@ public final class WhyCommand extends AdminCommand {
                                     .formatted(kind.name().toLowerCase(Locale.ROOT))
                             : "'cluster' takes no name: remove '%s'".formatted(name));
         }
-        List<Diagnosis> diagnoses = diagnoses(new Inspector(admin()));
+        List<Diagnosis> diagnoses = new ArrayList<>(diagnoses(new Inspector(admin())));
+        List<Diagnosis> splitKeys = splitKeys();
+        diagnoses.addAll(splitKeys);
         List<Finding> findings = Diagnosis.findings(diagnoses);
         List<String> sentences =
                 switch (kind) {
                     case CLUSTER -> clusterSentences(findings);
-                    case TOPIC -> new Inspector(admin()).whyTopic(name);
+                    case TOPIC ->
+                            Stream.concat(
+                                            new Inspector(admin()).whyTopic(name).stream(),
+                                            splitKeys.stream()
+                                                    .map(each -> each.finding().sentence()))
+                                    .toList();
                     case PARTITION -> new Inspector(admin()).whyPartition(partition());
                     case GROUP -> new Inspector(admin()).whyGroup(name);
                 };
@@ -88,6 +96,15 @@ public final class WhyCommand extends AdminCommand {
                 "findings",
                 FindingJson.withRemedies(diagnoses));
         return 0;
+    }
+
+    /** This check reads records, so the console, which refreshes its findings, does not run it. */
+    private List<Diagnosis> splitKeys() {
+        return switch (kind) {
+            case CLUSTER -> new SplitKeys(admin()).ofCluster();
+            case TOPIC -> new SplitKeys(admin()).ofTopic(name);
+            case PARTITION, GROUP -> List.of();
+        };
     }
 
     static List<String> clusterSentences(List<Finding> findings) {
