@@ -182,7 +182,7 @@ class GuessedCommandsTest {
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"\n");
         Launch launch = Launch.bin("mlog", words.split(" ")).env("MLOG_JAVA_HOME", home.toString());
         String options = Commands.run(LIMIT, launch.env("MLOG_JVM_OPTS", "")).ok().out();
-        assertThat(options).contains(moves ? "-Xms32m" : "-Xmx128m").endsWith(words + "\n");
+        assertThat(options).contains(moves ? "-Xms64m" : "-Xmx128m").endsWith(words + "\n");
         assertThat(options.contains("TieredStopAtLevel")).isEqualTo(!moves);
     }
 
