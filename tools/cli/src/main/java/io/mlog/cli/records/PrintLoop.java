@@ -96,8 +96,12 @@ final class PrintLoop {
     /** Prints until that number is reached, nobody reads the output, or {@link #stop} is called. */
     void run() throws IOException {
         try {
-            while (!stopped && printed < task.most() && !isAbandoned() && !isAtEnd()) {
+            while (!stopped && printed < task.most() && !isAtEnd()) {
                 List<ConsumedRecord> records = next();
+                // A write reports a closed pipe too, and the first check takes a long time.
+                if (records.isEmpty() && isAbandoned()) {
+                    break;
+                }
                 begin();
                 print(records);
                 if (uncommitted && untilCommitNanos() <= 0) {
