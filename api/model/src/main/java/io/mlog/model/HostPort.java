@@ -1,5 +1,6 @@
 package io.mlog.model;
 
+import org.jspecify.annotations.Nullable;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -79,6 +80,17 @@ public record HostPort(String host, int port) {
     /** Whether the host is a wildcard address, which can be listened on but not connected to. */
     public static boolean isEveryAddress(String host) {
         return host.equals("0.0.0.0") || host.matches("[0:]*::[0:]*|0(:0){7}");
+    }
+
+    /** Linking a record's generated methods would take 4 % of a short command's CPU time. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HostPort that && port == that.port && host.equals(that.host);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
     }
 
     @Override
