@@ -20,7 +20,7 @@ final class RecordLines {
     private static final int LARGE_TEXT_BYTES = 64 << 10;
 
     /** What the names and numbers of a line usually add to a record. */
-    private static final int LINE_BYTES = 100;
+    static final int LINE_BYTES = 100;
 
     private static final byte[] PARTITION = utf8("{\"partition\":");
     private static final byte[] OFFSET = utf8(",\"offset\":");

@@ -82,8 +82,13 @@ final class RestMemory {
      * when it knows their size.
      */
     <T> T forRead(HttpSender caller, long maxBatchBytes, Function<Lease, T> work) {
-        long bytes = Math.max(MIN_READ_BYTES, Math.min(maxBatchBytes, readFrameBytes()) / 2);
-        return withLease(caller, reads, bytes, work);
+        return forRead(caller, maxBatchBytes, MIN_READ_BYTES, work);
+    }
+
+    /** The same for work that is expected to need at least {@code minBytes}. */
+    <T> T forRead(HttpSender caller, long maxBatchBytes, long minBytes, Function<Lease, T> work) {
+        long batchBytes = Math.max(MIN_READ_BYTES, Math.min(maxBatchBytes, readFrameBytes()) / 2);
+        return withLease(caller, reads, Math.max(minBytes, batchBytes), work);
     }
 
     /** Runs work that holds a record of up to {@link #maxFrameBytes}, usually one at a time. */

@@ -31,8 +31,11 @@ final class TopicReader {
     /** A step that finds few matches ends after this time, so that other readers get the memory. */
     private static final Duration MAX_SCAN = Duration.ofSeconds(2);
 
-    private static final int FETCH_BYTES = 128 << 10;
-    private static final int FETCH_RECORDS = 1000;
+    /** The size of a fetch, unless the step reads more records than a default page has. */
+    private static final int SMALL_FETCH_BYTES = 128 << 10;
+
+    /** Fetched records are on the heap this many times, and the output twice. */
+    private static final int RECORD_COPIES = 4;
 
     private final RestMemory memory;
     private final Cursor cursor;
@@ -50,11 +53,12 @@ final class TopicReader {
             int index,
             long end,
             long count,
+            int fetchBytes,
             RecordLines out,
             MemoryQueue.Lease lease,
             long deadlineNanos) {
         int maxBytes() {
-            return Math.min(FETCH_BYTES, out.bytesLeft());
+            return Math.min(fetchBytes, out.bytesLeft());
         }
     }
 
@@ -113,15 +117,27 @@ final class TopicReader {
                 behind.clear(index);
             }
         }
+        // The leader reads and verifies a whole batch for each fetch of a part of it.
+        boolean isBulk = isBulk(ends, out);
+        int fetchBytes = isBulk ? out.bytesLeft() : SMALL_FETCH_BYTES;
         memory.forRead(
                 session.caller(),
                 topic.maxBatchBytes(),
+                isBulk ? (long) RECORD_COPIES * fetchBytes : 0,
                 lease -> {
                     // Responses may have piled up during the wait for the lease.
                     RestMemory.awaitRoomForRecords(session.caller());
-                    readInTurns(session, ends, out, lease);
+                    readInTurns(session, ends, fetchBytes, out, lease);
                     return out;
                 });
+    }
+
+    private boolean isBulk(Map<Integer, Long> ends, RecordLines out) {
+        long unread = 0;
+        for (var end : ends.entrySet()) {
+            unread += end.getValue() - cursor.offset(end.getKey());
+        }
+        return !hasConditions && Math.min(unread, out.recordsLeft()) > ConsumeRoutes.DEFAULT_LIMIT;
     }
 
     private Map<Integer, Long> ends(AdminClient admin, Duration patience) {
@@ -151,6 +167,7 @@ final class TopicReader {
     private void readInTurns(
             Clients.Session session,
             Map<Integer, Long> ends,
+            int fetchBytes,
             RecordLines out,
             MemoryQueue.Lease lease) {
         long deadlineNanos = System.nanoTime() + MAX_SCAN.toNanos();
@@ -164,7 +181,7 @@ final class TopicReader {
                     hasConditions
                             ? out.recordsLeft()
                             : Math.ceilDiv(out.recordsLeft(), ends.size());
-            Turn turn = new Turn(index, end, count, out, lease, deadlineNanos);
+            Turn turn = new Turn(index, end, count, fetchBytes, out, lease, deadlineNanos);
             if (session.fetching(
                     client -> hasConditions ? search(client, turn) : copy(session, client, turn))) {
                 ends.remove(index);
@@ -181,11 +198,14 @@ final class TopicReader {
                         client,
                         partition(turn.index),
                         before,
-                        Math.clamp(turn.count, 1, FETCH_RECORDS),
+                        Math.clamp(
+                                turn.count,
+                                1,
+                                Math.max(1, turn.maxBytes() / RecordLines.LINE_BYTES)),
                         turn.maxBytes());
         fetched.topicId().ifPresent(topic::checkId);
         long recordBytes = sizeBytes(fetched);
-        turn.lease.grow(2L * turn.out.sizeBytes() + 4 * recordBytes);
+        turn.lease.grow(2L * turn.out.sizeBytes() + RECORD_COPIES * recordBytes);
         turn.out.expect(fetched.entries().size(), recordBytes);
         Decoding.Sink sink =
                 (i, decoded) -> {
@@ -210,7 +230,7 @@ final class TopicReader {
                                 cursor.offset(turn.index),
                                 turn.end)
                         .run(filter, Math.clamp(turn.count, 1, Search.MAX_COUNT), turn.maxBytes());
-        turn.lease.grow(2L * turn.out.sizeBytes() + 4 * found.sizeBytes());
+        turn.lease.grow(2L * turn.out.sizeBytes() + RECORD_COPIES * found.sizeBytes());
         for (Search.Match match : found.matches()) {
             if (turn.out.isFull()) {
                 return false;
