@@ -53,7 +53,7 @@ class KeyIndexRunsTest extends IndexedReplicas {
         configure(INDEXED);
         all(1, 1, 1, 1, 2);
         second.index();
-        writeMany(leader, 40_000, i -> "k" + i + "=v");
+        writeMany(leader, 65_000, i -> "k" + i + "=v");
         second.catchUpWith(leader);
         second.index();
 
@@ -229,7 +229,9 @@ class KeyIndexRunsTest extends IndexedReplicas {
             write(leader, "k" + i + "=v");
             writeRuns(leader);
         }
-        assertThat(runFiles(leader)).hasSizeLessThan(4);
+        assertThat(runFiles(leader)).hasSizeLessThan(24);
+        writeRuns(leader);
+        assertThat(runFiles(leader)).hasSizeLessThan(7);
 
         leader.partition.log().advanceLogStart(63);
         assertThat(latest(leader, "k62")).isEqualTo("absent");

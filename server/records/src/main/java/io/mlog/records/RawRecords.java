@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the records of one batch without holding any of them in memory, however large they are. The
@@ -147,10 +148,10 @@ public final class RawRecords implements AutoCloseable {
     /** Whether the present record has a value; one without is a tombstone. Skips the key. */
     public boolean hasValue() {
         if (fieldsRead == 0) {
-            readKey(_ -> {});
+            readField("key", null);
         }
         if (fieldsRead == 1) {
-            hasValue = readField("value", _ -> {});
+            hasValue = readField("value", null);
         }
         return hasValue;
     }
@@ -168,12 +169,12 @@ public final class RawRecords implements AutoCloseable {
         }
     }
 
-    /** As {@link #readKey}, for the name or the value of the next header. */
-    public boolean readHeaderField(Consumer<ByteBuffer> pieces) {
+    /** As {@link #readKey}, for the name or the value of the next header. Null skips it. */
+    public boolean readHeaderField(@Nullable Consumer<ByteBuffer> pieces) {
         return readField("header", pieces);
     }
 
-    private boolean readField(String field, Consumer<ByteBuffer> pieces) {
+    private boolean readField(String field, @Nullable Consumer<ByteBuffer> pieces) {
         try {
             fieldsRead++;
             int length = bytes.nextInt();
@@ -182,7 +183,11 @@ public final class RawRecords implements AutoCloseable {
                         "its %s has length %s, with only %s remaining"
                                 .formatted(field, length, Plural.of(restBytes(), "byte")));
             }
-            bytes.pass(Math.max(0, length), pieces);
+            if (pieces == null) {
+                bytes.skip(Math.max(0, length));
+            } else {
+                bytes.pass(Math.max(0, length), pieces);
+            }
             return length >= 0;
         } catch (RecordFormatException e) {
             throw corrupt(e);

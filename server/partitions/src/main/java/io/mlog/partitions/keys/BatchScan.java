@@ -31,11 +31,22 @@ final class BatchScan {
     private final Room room;
     private final @Nullable LoopBudget budget;
     private final Runnable downloaded;
-    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private ByteBuffer buffer;
     private long readBytes;
 
-    /** {@code downloaded} is called when a download that a read has started ends. */
-    BatchScan(IndexedLog log, Room room, @Nullable LoopBudget budget, Runnable downloaded) {
+    /**
+     * Reads nothing yet.
+     *
+     * @param downloaded is called when a download that a read has started ends
+     * @param buffer is used as long as the batches fit
+     */
+    BatchScan(
+            IndexedLog log,
+            Room room,
+            @Nullable LoopBudget budget,
+            Runnable downloaded,
+            ByteBuffer buffer) {
+        this.buffer = buffer;
         this.log = log;
         this.room = room;
         this.budget = budget;

@@ -132,7 +132,7 @@ final class EntryExtractor {
                 hasId = record.readHeaderField(collect);
                 id = sortKeys.of(Term.Kind.ID, field.array(), fieldBytes);
             } else {
-                record.readHeaderField(_ -> {});
+                record.readHeaderField(null);
             }
         }
         if (hasId) {

@@ -29,7 +29,7 @@ final class IndexBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(IndexBuilder.class);
 
     /** A tail with this many offsets gets its run at once. */
-    static final int TAIL_OFFSETS = 1 << 15;
+    private static final int TAIL_OFFSETS = 60_000;
 
     /** A tail of this size gets its run within {@link KeyIndexes#TICK_MS}. */
     private static final long TAIL_BYTES = 1 << 20;
@@ -53,11 +53,11 @@ final class IndexBuilder {
     /** Whether the runs are to reach the high watermark, however short the tail is. */
     private volatile boolean tailWanted = true;
 
+    private volatile long lastRunMs;
     private volatile long completeMs;
     private volatile long misplacedRecords;
 
     // These fields belong to the thread that builds.
-    private long lastRunMs;
     private long countedStart;
     private @Nullable RunView counted;
 
@@ -149,7 +149,7 @@ final class IndexBuilder {
             return null;
         }
         PartitionLog local = log.local();
-        // Compaction and local retention must not have to wait for the next 32,768 records.
+        // Compaction and local retention must not have to wait for further records.
         boolean due =
                 tailWanted
                         || committed - from >= TAIL_OFFSETS
@@ -198,7 +198,10 @@ final class IndexBuilder {
                             range.end - range.from,
                             MAX_ENTRIES,
                             room);
-            extract(range, extractor, new BatchScan(log, room, null, shared.buildRequest()));
+            extract(
+                    range,
+                    extractor,
+                    new BatchScan(log, room, null, shared.buildRequest(), shared.readBuffer()));
             room.giveBackAll();
             long end = extractor.endOffset();
             if (end == range.from) {
@@ -250,10 +253,13 @@ final class IndexBuilder {
         RunView view = index.view();
         CleanerOffset cleaned = log.local().cleaned();
         long stable = log.lastStableOffset();
+        // While records arrive and nobody searches them, as on a follower, more runs can wait.
+        boolean busy = shared.timer().nowMs() - lastRunMs < KeyIndexes.TICK_MS;
+        int minRuns = busy && !index.isInUse() ? MergePlan.WIDE : MergePlan.NARROW;
         List<RunView.Slice> plan =
                 view == null
                         ? List.of()
-                        : MergePlan.of(view, slice -> !isOutdated(slice, stable, cleaned));
+                        : MergePlan.of(view, minRuns, slice -> !isOutdated(slice, stable, cleaned));
         if (plan.isEmpty()) {
             return false;
         }

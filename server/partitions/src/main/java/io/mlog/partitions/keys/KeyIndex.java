@@ -34,6 +34,9 @@ public final class KeyIndex {
     /** A reader loads at most this much of the log. With a longer tail, the index is incomplete. */
     private static final long MAX_TAIL_BYTES = 32 << 20;
 
+    /** Appends stop adding entries after so many records without a read, which spares producers. */
+    private static final int MAX_UNREAD_OFFSETS = 8192;
+
     private static final int ENTRIES_PER_LOAD = 8192;
     private static final int MAX_EXTRA_LOADS = 3;
     private static final long COMMIT_TIMEOUT_MS = 3000;
@@ -43,6 +46,7 @@ public final class KeyIndex {
     private final IndexBuilder builder;
     private volatile @Nullable RecentEntries recent;
     private volatile long lastReadMs;
+    private volatile long lastReadOffset;
 
     KeyIndex(IndexedLog log, KeyIndexes shared) {
         this.log = log;
@@ -70,7 +74,8 @@ public final class KeyIndex {
         long startOffset = log.startOffset();
         RecentEntries entries = recentEntries(leaderEpoch, startOffset);
         long endOffset = log.local().logEndOffset();
-        BatchScan scan = new BatchScan(log, room, budget, shared.buildRequest());
+        BatchScan scan =
+                new BatchScan(log, room, budget, shared.buildRequest(), ByteBuffer.allocate(0));
         while (entries.endOffset() < endOffset) {
             load(entries, scan, room);
         }
@@ -146,7 +151,9 @@ public final class KeyIndex {
     public void appended(ByteBuffer batches, int at) {
         RecentEntries entries = recent;
         long baseOffset = BatchHeader.baseOffset(batches, at);
-        if (entries == null || entries.endOffset() != baseOffset) {
+        if (entries == null
+                || entries.endOffset() != baseOffset
+                || baseOffset - lastReadOffset > MAX_UNREAD_OFFSETS) {
             return;
         }
         EntryExtractor extractor =
@@ -199,6 +206,7 @@ public final class KeyIndex {
         }
         entries.dropBelow(runsEnd);
         lastReadMs = shared.timer().nowMs();
+        lastReadOffset = logEndOffset();
         return entries;
     }
 
@@ -244,6 +252,11 @@ public final class KeyIndex {
             entries.release();
         }
         return entries != null;
+    }
+
+    /** Whether the partition was read by key recently. */
+    boolean isInUse() {
+        return recent != null;
     }
 
     long lastReadMs() {

@@ -3,6 +3,7 @@ package io.mlog.partitions.keys;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.runtime.Timer;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the background work of a broker's key indexes. The replicas take turns, with one run each.
@@ -34,6 +36,7 @@ public final class KeyIndexes {
     private final Set<KeyIndex> all = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private volatile boolean closed;
+    private @Nullable ByteBuffer readBuffer;
 
     /**
      * Starts nothing yet.
@@ -90,7 +93,7 @@ public final class KeyIndexes {
         if (!closed && !all.isEmpty() && ticking.compareAndSet(false, true)) {
             timer.after(TICK_MS, this::tick);
             buildRequest.run();
-            runAdded(); // Repeats a merge that has failed.
+            runAdded(); // Starts the merges that were postponed, or have failed.
         }
     }
 
@@ -158,6 +161,14 @@ public final class KeyIndexes {
     /** Wakes the thread that builds. Always the same object, so that a download keeps it once. */
     Runnable buildRequest() {
         return buildRequest;
+    }
+
+    /** For the thread that builds. A read into the heap would copy the log once more. */
+    ByteBuffer readBuffer() {
+        if (readBuffer == null) {
+            readBuffer = ByteBuffer.allocateDirect(BatchScan.READ_BYTES);
+        }
+        return readBuffer;
     }
 
     Timer timer() {

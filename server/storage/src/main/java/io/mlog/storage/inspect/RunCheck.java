@@ -43,7 +43,7 @@ final class RunCheck {
         RunRange range = run.header().range();
         long sortKey = Long.MIN_VALUE;
         long offset = -1;
-        for (RunCursor cursor = new RunCursor(run); cursor.next(); ) {
+        for (RunCursor cursor = new RunCursor(run, Long.MIN_VALUE); cursor.next(); ) {
             boolean sorted =
                     cursor.sortKey() > sortKey
                             || (cursor.sortKey() == sortKey && cursor.offset() >= offset);

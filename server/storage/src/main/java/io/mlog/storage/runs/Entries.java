@@ -42,15 +42,17 @@ public final class Entries {
 
     /** Sorts by sort key. The sort is stable, so the offsets of each key stay in order. */
     void sort() {
-        sort(0, size, new long[2 * size]);
+        if (size > MAX_INSERTION_SORT) {
+            distribute(0, size, new long[2 * size]);
+        }
+        insertionSort();
     }
 
-    /** A radix sort on the highest bits that differ. Hashes need only one pass. */
-    private void sort(int from, int to, long[] spare) {
-        if (to - from <= MAX_INSERTION_SORT) {
-            insertionSort(from, to);
-            return;
-        }
+    /**
+     * A radix sort on the highest bits that differ, which leaves small buckets unsorted. Hashes
+     * need only one pass.
+     */
+    private void distribute(int from, int to, long[] spare) {
         long min = Long.MAX_VALUE;
         long max = Long.MIN_VALUE;
         for (int i = from; i < to; i++) {
@@ -78,19 +80,19 @@ public final class Entries {
         System.arraycopy(spare, 2 * from, pairs, 2 * from, 2 * (to - from));
         int start = from;
         for (int end : ends) {
-            if (end - start > 1) {
-                sort(start, end, spare);
+            if (end - start > MAX_INSERTION_SORT) {
+                distribute(start, end, spare);
             }
             start = end;
         }
     }
 
-    private void insertionSort(int from, int to) {
-        for (int i = from + 1; i < to; i++) {
+    private void insertionSort() {
+        for (int i = 1; i < size; i++) {
             long sortKey = sortKey(i);
             long offset = offset(i);
             int at = i;
-            for (; at > from && sortKey(at - 1) > sortKey; at--) {
+            for (; at > 0 && sortKey(at - 1) > sortKey; at--) {
                 pairs[2 * at] = sortKey(at - 1);
                 pairs[2 * at + 1] = offset(at - 1);
             }

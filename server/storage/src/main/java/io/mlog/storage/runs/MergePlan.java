@@ -4,13 +4,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Chooses the runs to merge: at least four adjacent ones, of which none has more than a third of
- * the entries. An entry is thus rewritten once each time its run triples or more.
+ * Chooses the runs to merge: adjacent ones of similar size. Each merge rewrites all their entries,
+ * so wide merges cost less CPU, and narrow ones leave fewer runs for a search.
  */
 public final class MergePlan {
-    private static final int MIN_RUNS = 4;
+    /** The number of runs that a merge needs at least. */
+    public static final int NARROW = 4;
+
+    public static final int WIDE = 12;
+
     private static final int MAX_RUNS = 16;
-    private static final int MIN_GROWTH = 3;
 
     /** Smaller runs count as this large, because they cost a lookup as much. */
     private static final long MIN_ENTRIES = 4096;
@@ -24,11 +27,12 @@ public final class MergePlan {
     private MergePlan() {}
 
     /** The cheapest merge of eligible slices; empty if none is due. */
-    public static List<RunView.Slice> of(RunView view, Predicate<RunView.Slice> eligible) {
+    public static List<RunView.Slice> of(
+            RunView view, int minRuns, Predicate<RunView.Slice> eligible) {
         List<RunView.Slice> slices = view.slices();
         List<RunView.Slice> best = List.of();
         long bestEntries = MAX_ENTRIES + 1;
-        for (int first = 0; first + MIN_RUNS <= slices.size(); first++) {
+        for (int first = 0; first + minRuns <= slices.size(); first++) {
             long sum = 0;
             long largest = 0;
             for (int last = first; last < Math.min(slices.size(), first + MAX_RUNS); last++) {
@@ -40,8 +44,8 @@ public final class MergePlan {
                 long entries = Math.max(MIN_ENTRIES, slice.run().header().entries());
                 sum += entries;
                 largest = Math.max(largest, entries);
-                if (last - first + 1 >= MIN_RUNS
-                        && sum >= MIN_GROWTH * largest
+                if (last - first + 1 >= minRuns
+                        && 4 * sum >= 3 * minRuns * largest
                         && sum < bestEntries) {
                     best = slices.subList(first, last + 1);
                     bestEntries = sum;

@@ -8,6 +8,7 @@ public final class RunCursor {
     static final int WINDOW_BYTES = 16 * Run.BLOCK_BYTES;
 
     private final Run run;
+    private final long fromOffset;
     private final ByteBuffer window;
     private long remaining;
     private long nextBlock;
@@ -15,18 +16,26 @@ public final class RunCursor {
     private long sortKey;
     private long offset;
 
-    /** Starts before the first entry. */
-    public RunCursor(Run run) {
+    /** Starts before the first entry, and skips the entries with lower offsets. */
+    public RunCursor(Run run, long fromOffset) {
         this.run = run;
+        this.fromOffset = fromOffset;
         this.remaining = run.header().entries();
         this.window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, run.sizeBytes())).limit(0);
     }
 
     /** Moves to the next entry; false if there is none. */
     public boolean next() throws UnreadableRunException {
-        if (remaining == 0) {
-            return false;
+        while (remaining > 0) {
+            advance();
+            if (offset >= fromOffset) {
+                return true;
+            }
         }
+        return false;
+    }
+
+    private void advance() throws UnreadableRunException {
         if (at == window.limit()) {
             load();
         }
@@ -37,7 +46,6 @@ public final class RunCursor {
         if (at % Run.BLOCK_BYTES == Run.BLOCK_ENTRIES * Run.ENTRY_BYTES) {
             at += Run.ENTRY_BYTES; // The fields at a block's end have the size of an entry.
         }
-        return true;
     }
 
     private void load() throws UnreadableRunException {

@@ -29,32 +29,46 @@ final class RunWriter {
     /** Adds the entries of adjacent slices, without those below {@code fromOffset}. */
     void merge(List<RunView.Slice> slices, long fromOffset) throws IOException {
         RunCursor[] cursors = new RunCursor[slices.size()];
-        long[] starts = new long[slices.size()];
+        long[] sortKeys = new long[slices.size()];
         int open = 0;
         for (RunView.Slice slice : slices) {
-            cursors[open] = new RunCursor(slice.run());
-            starts[open] = Math.max(fromOffset, slice.startOffset());
-            open += cursors[open].next() ? 1 : 0;
+            RunCursor cursor =
+                    new RunCursor(slice.run(), Math.max(fromOffset, slice.startOffset()));
+            if (cursor.next()) {
+                cursors[open] = cursor;
+                sortKeys[open++] = cursor.sortKey();
+            }
         }
         while (open > 0) {
-            // Among equal sort keys, the first cursor has the lowest offset.
-            int least = 0;
-            long leastKey = cursors[0].sortKey();
-            for (int i = 1; i < open; i++) {
-                long sortKey = cursors[i].sortKey();
-                least = sortKey < leastKey ? i : least;
-                leastKey = Math.min(leastKey, sortKey);
-            }
+            int least = firstLeast(sortKeys, open);
             RunCursor cursor = cursors[least];
-            if (cursor.offset() >= starts[least]) {
-                add(leastKey, cursor.offset());
-            }
-            if (!cursor.next()) {
+            add(cursor.sortKey(), cursor.offset());
+            if (cursor.next()) {
+                sortKeys[least] = cursor.sortKey();
+            } else {
                 open--;
                 System.arraycopy(cursors, least + 1, cursors, least, open - least);
-                System.arraycopy(starts, least + 1, starts, least, open - least);
+                System.arraycopy(sortKeys, least + 1, sortKeys, least, open - least);
             }
         }
+    }
+
+    /**
+     * Among equal sort keys, the first has the lowest offset. The loop has no branch on the keys,
+     * because a CPU cannot predict the order of hashes.
+     */
+    private static int firstLeast(long[] sortKeys, int count) {
+        long leastKey = sortKeys[0];
+        long least = 0;
+        for (int i = 1; i < count; i++) {
+            long sortKey = sortKeys[i];
+            long difference = sortKey - leastKey;
+            // All ones if the key is less, also if the subtraction has overflowed.
+            long less = (difference ^ ((sortKey ^ leastKey) & (difference ^ sortKey))) >> 63;
+            least += (i - least) & less;
+            leastKey += difference & less;
+        }
+        return (int) least;
     }
 
     private void add(long sortKey, long offset) throws IOException {

@@ -181,7 +181,12 @@ class RunSetTest {
             }
             disk.faults().breakAfterChanges(changes);
             try {
-                disk.log.runs().merge(MergePlan.of(view(), _ -> true), 0, CleanerOffset.NOTHING);
+                disk.log
+                        .runs()
+                        .merge(
+                                MergePlan.of(view(), MergePlan.NARROW, _ -> true),
+                                0,
+                                CleanerOffset.NOTHING);
             } catch (IOException _) {
                 // The crash follows.
             }
@@ -202,10 +207,11 @@ class RunSetTest {
             add(from, from + 1, _ -> 1);
         }
         add(50_004, 50_005, _ -> 1);
-        assertThat(MergePlan.of(view(), _ -> true)).isEmpty();
+        assertThat(MergePlan.of(view(), MergePlan.NARROW, _ -> true)).isEmpty();
 
         add(50_003, 50_004, _ -> 1);
-        assertThat(MergePlan.of(view(), _ -> true)).isEqualTo(view().slices().subList(1, 5));
+        assertThat(MergePlan.of(view(), MergePlan.NARROW, _ -> true))
+                .isEqualTo(view().slices().subList(1, 5));
     }
 
     @Test
