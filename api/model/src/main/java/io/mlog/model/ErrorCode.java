@@ -218,7 +218,12 @@ public enum ErrorCode {
      * A record with another key or value already has the ID in the {@code mlog.id} header. Nothing
      * was appended. Kafka clients receive no error, and their record is dropped as a duplicate.
      */
-    ID_REUSED(87, false);
+    ID_REUSED(87, false),
+    /**
+     * The topic has records outside the partitions of their keys, so a lookup by key needs a
+     * partition.
+     */
+    MISPLACED_KEYS(42, false);
 
     private final short kafkaCode;
     private final boolean retriable;

@@ -58,6 +58,7 @@ class ProtocolPageTest {
                     "Fetch",
                     "FetchBatch",
                     "AwaitRecords",
+                    "LookUpKey",
                     "ListOffsets",
                     "CommitOffset",
                     "FetchOffset",

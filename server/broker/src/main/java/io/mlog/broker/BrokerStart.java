@@ -18,6 +18,7 @@ import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.history.History;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.keys.KeyIndexing;
+import io.mlog.broker.keys.MisplacedKeys;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.MinimumVersion;
@@ -325,6 +326,7 @@ final class BrokerStart {
                 features.service(Links.class),
                 features.service(RepairService.class),
                 features.service(Undeletions.class),
+                features.service(MisplacedKeys.class),
                 features.routes(),
                 scans,
                 given.memory(),
@@ -417,6 +419,13 @@ final class BrokerStart {
     /** The features that use the same services as a client's requests. */
     private static void afterServices(Features features, FeatureContext broker, Services services) {
         features.add(new Links(broker, services));
+        features.add(
+                new MisplacedKeys(
+                        broker.self().brokerId(),
+                        services.topics(),
+                        services.records().keys()::misplaced,
+                        broker.client(),
+                        System::nanoTime));
     }
 
     private FileCache cachedFiles() {

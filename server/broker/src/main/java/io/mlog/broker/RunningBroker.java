@@ -9,6 +9,7 @@ import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.rpc.DiagnosticsService;
 import io.mlog.rpc.JsonRpc;
+import io.mlog.rpc.KeyPlacementService;
 import io.mlog.rpc.LinkService;
 import io.mlog.rpc.RepairService;
 import io.mlog.rpc.RpcLimits;
@@ -38,6 +39,7 @@ record RunningBroker(
         LinkService links,
         RepairService repairs,
         UndeleteService undeletions,
+        KeyPlacementService keyPlacement,
         List<HttpRoutes> routes,
         Executor workers,
         MemoryBudget memory,
@@ -52,6 +54,7 @@ record RunningBroker(
                 links,
                 repairs,
                 undeletions,
+                keyPlacement,
                 diagnostics,
                 new RpcLimits(
                         Math.min(defaults.maxFetchBytes(), network.fetchMaxBytes()),

@@ -42,6 +42,7 @@ public final class JsonRpc implements JsonService, MetricSource {
             LinkService links,
             RepairService repairs,
             UndeleteService undeletions,
+            KeyPlacementService keyPlacement,
             DiagnosticsService diagnostics,
             RpcLimits limits,
             InstantSource clock,
@@ -53,6 +54,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ProduceHandler(services, limits, recordClock).addTo(handlers);
         this.fetches = new FetchHandler(services, limits, workers, memory);
         fetches.addTo(handlers);
+        new KeyHandler(services, keyPlacement).addTo(handlers);
         NewShareGroups newShareGroups = new NewShareGroups(services);
         new OffsetHandler(services, newShareGroups).addTo(handlers);
         Inspections inspections = new Inspections(services, clock, memory);

@@ -3,6 +3,7 @@ package io.mlog.rpc;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.LookUpKey;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.RpcRequest;
@@ -26,6 +27,7 @@ record RecordTraffic(
                     case ProduceBatch.Request each -> each.topic();
                     case Fetch.Request each -> each.topic();
                     case FetchBatch.Request each -> each.topic();
+                    case LookUpKey.Request each -> each.topic();
                     case ShareFetch.Request each when !each.partitions().isEmpty() ->
                             each.partitions().getFirst().topic();
                     default -> null;

@@ -43,6 +43,11 @@ public record RecordsFound(
     private static final int SMALL_BYTES = 8 << 10;
 
     boolean isLarge() {
+        return isLarge(sizeBytes, entries);
+    }
+
+    /** Whether a response with these records, which have that size, is large. */
+    static boolean isLarge(long sizeBytes, List<FetchedRecord> entries) {
         long bytes = sizeBytes;
         for (int i = 0; i < entries.size() && bytes <= SMALL_BYTES; i++) {
             bytes += (long) RECORD_BYTES * (1 + entries.get(i).headers().size());

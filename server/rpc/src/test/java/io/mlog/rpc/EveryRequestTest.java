@@ -18,6 +18,7 @@ class EveryRequestTest {
                         Unused.service(LinkService.class),
                         Unused.service(RepairService.class),
                         Unused.service(UndeleteService.class),
+                        Unused.service(KeyPlacementService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),

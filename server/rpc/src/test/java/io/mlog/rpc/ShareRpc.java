@@ -74,6 +74,7 @@ final class ShareRpc extends FakeExchange implements ShareService {
                         Unused.service(LinkService.class),
                         Unused.service(RepairService.class),
                         Unused.service(UndeleteService.class),
+                        Unused.service(KeyPlacementService.class),
                         Unused.service(DiagnosticsService.class),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),

@@ -175,7 +175,9 @@ final class Needs {
                     row("CallSchemaRegistry ForwardSchemaChange").as("(see Schema registry)"),
                     row("Produce ProduceBatch EncodeValues", "WRITE TOPIC"),
                     row("InitProducer", "IDEMPOTENT_WRITE CLUSTER"),
-                    row("Fetch FetchBatch AwaitRecords Search DecodeRecords", "READ TOPIC"),
+                    row(
+                            "Fetch FetchBatch AwaitRecords LookUpKey Search DecodeRecords",
+                            "READ TOPIC"),
                     row("Fetch", "DESCRIBE GROUP", "READ TOPIC")
                             .as("at a group's offset")
                             .with("consumerId", true),
@@ -220,7 +222,7 @@ final class Needs {
                     row("SwitchLink AcceptMissingOffsets", "ALTER CLUSTER"),
                     row("AcceptCorruption ScrubReplicas", "ALTER CLUSTER"),
                     row(
-                            "ReadReplica SurveyKeptFiles ReadKeptFiles ChangeKeptFiles",
+                            "ReadReplica SurveyKeptFiles ReadKeptFiles ChangeKeptFiles CountMisplacedKeys",
                             "CLUSTER_ACTION CLUSTER"),
                     row("FenceTopics", "ALTER CLUSTER"),
                     row("UnfenceTopics", "ALTER CLUSTER"),
