@@ -57,6 +57,7 @@ public final class ClusterCaller implements AutoCloseable {
     private final Backoff backoff;
     private final Set<RetryingCall<?>> calls = new HashSet<>();
     private final Map<HostPort, IdleReaders> idleReaders = new HashMap<>();
+    private final KeyRouting keyRouting = new KeyRouting(this);
     private final UnaryOperator<HostPort> routes;
     private boolean ended;
     private @Nullable Deadline quietUntil;
@@ -137,6 +138,11 @@ public final class ClusterCaller implements AutoCloseable {
     KnownNodes nodes() {
         assert loop.inEventLoop();
         return nodes;
+    }
+
+    /** Owned by the event loop. */
+    KeyRouting keyRouting() {
+        return keyRouting;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.mlog.client;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
+import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ProducerStamp;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,6 +29,7 @@ final class OutgoingBatch {
     private Optional<ProducerStamp> stamp = Optional.empty();
     private boolean outcomeUnknown;
     private boolean hurried;
+    private boolean checked;
     private long place;
 
     OutgoingBatch(Deadline deadline, long openedNanos) {
@@ -41,6 +43,7 @@ final class OutgoingBatch {
         acknowledgements.add(acknowledgement);
         bytes += recordBytes;
         reservedBytes += reserved;
+        checked |= AppendChecks.areNeededBy(record);
         return acknowledgement;
     }
 
@@ -70,6 +73,32 @@ final class OutgoingBatch {
                                             : own.completeExceptionally(failure));
         }
         var _ = CompletableFuture.allOf(settled).thenRun(() -> done.complete(true));
+    }
+
+    /** Whether a record has a condition or an ID. */
+    boolean isChecked() {
+        return checked;
+    }
+
+    /** Returns two batches that take over the records, and have not been sent. */
+    List<OutgoingBatch> halves() {
+        OutgoingBatch first = part(0, count() / 2);
+        OutgoingBatch second = part(count() / 2, count());
+        var _ = first.done.thenAcceptBoth(second.done, (a, b) -> done.complete(a && b));
+        return List.of(first, second);
+    }
+
+    private OutgoingBatch part(int from, int to) {
+        OutgoingBatch part = new OutgoingBatch(deadline, openedNanos);
+        part.acknowledgements.addAll(acknowledgements.subList(from, to));
+        part.pinned.or(pinned.get(from, to));
+        for (NewRecord record : records.subList(from, to)) {
+            part.records.add(record);
+            part.reservedBytes += RecordBuffer.reservedBytes(record.sizeBytes());
+            part.checked |= AppendChecks.areNeededBy(record);
+        }
+        part.place = place + from;
+        return part;
     }
 
     List<NewRecord> records() {
@@ -138,7 +167,14 @@ final class OutgoingBatch {
         return done;
     }
 
-    void acknowledge(TopicPartition partition, long baseOffset) {
+    void acknowledge(
+            TopicPartition partition, long baseOffset, List<ProduceBatch.Duplicate> duplicates) {
+        // A future keeps its first result.
+        for (ProduceBatch.Duplicate duplicate : duplicates) {
+            acknowledgements
+                    .get(duplicate.index())
+                    .complete(new Acknowledged(partition, duplicate.offset(), true));
+        }
         for (int i = 0; i < acknowledgements.size(); i++) {
             long offset =
                     baseOffset == Acknowledged.UNKNOWN_OFFSET

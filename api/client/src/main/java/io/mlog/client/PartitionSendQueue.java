@@ -33,6 +33,10 @@ import java.util.function.Supplier;
  * under another id. Batches that may have been appended already fail too, since another id could
  * store them twice.
  *
+ * <p>A batch with a condition or an ID is alone in flight. If one of its records conflicts, the
+ * broker has used none of its sequence numbers. Its halves are then sent under those numbers, until
+ * the conflicting record is alone and fails.
+ *
  * <p>A batch that misses its deadline fails with the last problem. A last attempt that had little
  * time and got no answer does not replace an earlier reason from the broker; but the message still
  * says that the batch may have been stored.
@@ -91,7 +95,7 @@ final class PartitionSendQueue {
             fresh.get().ifPresent(this::enter);
         }
         OutgoingBatch head = waiting.peek();
-        if (head == null || inFlight.size() >= limit()) {
+        if (head == null || inFlight.size() >= (head.isChecked() ? 1 : limit())) {
             return new Step.Idle();
         }
         if (head.deadline().hasPassed()) {
@@ -142,6 +146,10 @@ final class PartitionSendQueue {
     void acknowledged(OutgoingBatch batch) {
         inFlight.remove(batch);
         established |= isOfThisProducer(batch);
+        flowAfterProbe();
+    }
+
+    private void flowAfterProbe() {
         if (!recovering || probing) {
             recovering = false;
             probing = false;
@@ -190,6 +198,25 @@ final class PartitionSendQueue {
         return doubtful.isEmpty() ? new Step.Idle() : new Step.Fail(doubtful, problem);
     }
 
+    /** The broker has rejected the condition or the ID of a record, and appended nothing. */
+    Step conflicted(OutgoingBatch batch, MlogException problem) {
+        inFlight.remove(batch);
+        flowAfterProbe();
+        if (batch.outcomeUnknown()) {
+            // A delayed attempt must not be mistaken for the next batch with these numbers.
+            producer = Optional.empty();
+        } else {
+            batch.stamp().ifPresent(stamp -> nextSequence = stamp.sequence());
+        }
+        if (batch.count() == 1) {
+            return new Step.Fail(List.of(batch), problem);
+        }
+        List<OutgoingBatch> halves = batch.halves();
+        waiting.addFirst(halves.get(1));
+        waiting.addFirst(halves.get(0));
+        return new Step.Idle();
+    }
+
     /** Returns every unsettled batch, the earliest first; the queue is empty afterwards. */
     List<OutgoingBatch> abandon() {
         List<OutgoingBatch> all = unsettled();
@@ -234,12 +261,15 @@ final class PartitionSendQueue {
     }
 
     private void enter(OutgoingBatch batch) {
-        batch.place(nextPlace++);
+        // Every record gets a number, so that the halves of a batch keep their order.
+        batch.place(nextPlace);
+        nextPlace += batch.count();
         waiting.add(batch);
     }
 
     private int limit() {
-        return recovering || (idempotent && !established) ? 1 : maxInFlight;
+        boolean checked = !inFlight.isEmpty() && inFlight.get(0).isChecked();
+        return recovering || checked || (idempotent && !established) ? 1 : maxInFlight;
     }
 
     private void number(OutgoingBatch batch) {

@@ -274,7 +274,7 @@ final class PartitionSender {
 
     private void toldTo(HostPort address, OutgoingBatch batch, @Nullable Throwable failure) {
         if (failure == null && !batch.done().isDone()) {
-            acknowledged(batch, Acknowledged.UNKNOWN_OFFSET);
+            acknowledged(batch, Acknowledged.UNKNOWN_OFFSET, List.of());
         } else {
             answered(address, batch, null, failure);
         }
@@ -289,7 +289,7 @@ final class PartitionSender {
             return;
         }
         if (reply instanceof ProduceBatch.Response stored) {
-            acknowledged(batch, stored.baseOffset());
+            acknowledged(batch, stored.baseOffset(), stored.duplicates());
         } else if (reply instanceof ErrorResponse error) {
             refused(address, batch, error);
         } else {
@@ -300,7 +300,14 @@ final class PartitionSender {
     private void refused(HostPort address, OutgoingBatch batch, ErrorResponse error) {
         MlogException problem = new MlogException(error.code(), error.message());
         switch (error.code()) {
-            case DUPLICATE_SEQUENCE_NUMBER -> acknowledged(batch, Acknowledged.UNKNOWN_OFFSET);
+            case DUPLICATE_SEQUENCE_NUMBER ->
+                    acknowledged(batch, Acknowledged.UNKNOWN_OFFSET, List.of());
+            case CONDITION_FAILED, ID_REUSED -> settle(queue.conflicted(batch, problem));
+            case INVALID_CONFIG ->
+                    settle(
+                            batch.isChecked() && !batch.outcomeUnknown()
+                                    ? queue.conflicted(batch, problem)
+                                    : queue.refused(batch, problem, now()));
             case NOT_LEADER -> {
                 Optional<HostPort> elsewhere =
                         error.leader().filter(leader -> !leader.equals(address));
@@ -352,10 +359,11 @@ final class PartitionSender {
         }
     }
 
-    private void acknowledged(OutgoingBatch batch, long baseOffset) {
+    private void acknowledged(
+            OutgoingBatch batch, long baseOffset, List<ProduceBatch.Duplicate> duplicates) {
         queue.acknowledged(batch);
         buffered.release(batch.reservedBytes());
-        batch.acknowledge(partition, baseOffset);
+        batch.acknowledge(partition, baseOffset, duplicates);
         failingSinceNanos = OptionalLong.empty();
         if (troubled && !queue.isRecovering()) {
             troubled = false;

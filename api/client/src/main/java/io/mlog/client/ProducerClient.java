@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.StickyPartitioner;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * (idempotent, acks ALL), a record whose future completes normally is on every in-sync replica and
  * is stored exactly once, even if connections fail or leaders change. A record whose future fails
  * was not stored, unless the error message says that it may have been.
+ *
+ * <p>A record whose {@linkplain NewRecord#ifOffset condition} or {@linkplain NewRecord#withId ID}
+ * conflicts fails alone. The other records are still stored.
  *
  * <p>{@code bufferBytes} limits memory use. When the buffer is full, {@link #send} <b>blocks</b>
  * for up to {@code maxBlock} and then throws.
@@ -81,8 +85,8 @@ public final class ProducerClient implements AutoCloseable {
      *     MlogException}
      * @throws MlogException if the record was not accepted: the topic was not found
      *     (UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC), the buffer stayed full for {@code maxBlock}
-     *     (REQUEST_TIMED_OUT), the record is larger than the buffer (MESSAGE_TOO_LARGE), or the
-     *     producer is closed (NOT_READY)
+     *     (REQUEST_TIMED_OUT), the record is larger than the buffer (MESSAGE_TOO_LARGE), the topic
+     *     cannot honor its condition or ID (INVALID_CONFIG), or the producer is closed (NOT_READY)
      */
     public CompletableFuture<Acknowledged> send(String topic, NewRecord record) {
         return add(partitioner(topic), null, record);
@@ -166,6 +170,9 @@ public final class ProducerClient implements AutoCloseable {
 
     private CompletableFuture<Acknowledged> add(
             TopicPartitioner topic, @Nullable PartitionSender chosen, NewRecord record) {
+        if (AppendChecks.areNeededBy(record)) {
+            requireChecks(topic, record);
+        }
         int sizeBytes = record.sizeBytes();
         long reserved = RecordBuffer.reservedBytes(sizeBytes);
         buffered.reserve(reserved, caller.loop().inEventLoop() ? 0 : config.maxBlock().toMillis());
@@ -183,6 +190,20 @@ public final class ProducerClient implements AutoCloseable {
             sender.wake();
         }
         return added.get().acknowledgement();
+    }
+
+    private void requireChecks(TopicPartitioner topic, NewRecord record) {
+        if (topic.configured() == KeyPartitioner.ANY && !caller.loop().inEventLoop()) {
+            // The topic's configs may have changed since they were read.
+            topic.learn(describeOrCreate(topic.topic()), caller.clock().getAsLong());
+        }
+        AppendChecks.require(record, topic.topic(), topic.configured(), config.acks());
+        if (!config.idempotent()) {
+            // A retry could otherwise conflict with its own first attempt.
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "a record with a condition or an ID needs an idempotent producer");
+        }
     }
 
     private TopicPartitioner partitioner(String topic) {

@@ -6,6 +6,7 @@ import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.LookUpKey;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ShareAcknowledge;
@@ -155,6 +156,11 @@ public final class Records {
                         response.entries().stream()
                                 .filter(record -> record.offset() == offset)
                                 .findFirst());
+    }
+
+    /** Reads by key. The request is repeated after a temporary error. */
+    public CompletableFuture<LookUpKey.Response> lookUp(LookUpKey.Request request) {
+        return caller.onLoop(() -> caller.keyRouting().send(request));
     }
 
     /** Looks up an offset. The result is empty if no record is at or after the requested time. */

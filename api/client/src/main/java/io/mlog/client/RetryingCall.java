@@ -63,6 +63,9 @@ final class RetryingCall<R extends RpcResponse> {
     /** Whether a node may have carried out an attempt whose answer was lost. */
     private boolean maybeDone;
 
+    /** Whether a leader may have appended the records of an attempt that it reported as failed. */
+    private boolean maybeAppended;
+
     private MlogException lastProblem =
             new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT, "the timeout expired before the first attempt");
@@ -256,7 +259,16 @@ final class RetryingCall<R extends RpcResponse> {
     private void refused(HostPort address, ErrorResponse error) {
         wasReply = true;
         lastProblem = new MlogException(error.code(), error.message());
-        if (error.code() == ErrorCode.NOT_LEADER
+        maybeAppended |=
+                error.code() == ErrorCode.NOT_LEADER
+                        || error.code() == ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+        if (error.code() == ErrorCode.CONDITION_FAILED && maybeAppended) {
+            // The record may conflict with its own earlier attempt.
+            result.completeExceptionally(
+                    new MlogException(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "the write was interrupted by a change of the leader or the ISR, and may or may not have been applied: read the key before you retry"));
+        } else if (error.code() == ErrorCode.NOT_LEADER
                 || error.code() == ErrorCode.REPLICA_NOT_AVAILABLE) {
             leaveReplica();
             followLeader(address, error.leader());

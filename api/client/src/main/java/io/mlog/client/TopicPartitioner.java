@@ -29,6 +29,7 @@ final class TopicPartitioner {
     private final StickyPartitioner sticky;
     private volatile List<PartitionSender> known = List.of();
     private volatile long knownAtNanos;
+    private volatile KeyPartitioner configured = KeyPartitioner.ANY;
     private KeyPartitioner hash = KeyPartitioner.MURMUR2;
 
     /** The description that applies once the records are rerouted. */
@@ -50,6 +51,7 @@ final class TopicPartitioner {
     /** Follows the topic's description. The number of partitions never decreases. */
     synchronized void learn(DescribeTopic.Response description, long nowNanos) {
         knownAtNanos = nowNanos;
+        configured = description.partitioner();
         boolean movesKeys =
                 hashOf(description) != hash || description.partitions().size() > known.size();
         if (movesKeys && description.partitioner() != KeyPartitioner.ANY && !known.isEmpty()) {
@@ -111,6 +113,11 @@ final class TopicPartitioner {
     /** Postpones the next refresh. */
     void refreshing(long nowNanos) {
         knownAtNanos = nowNanos;
+    }
+
+    /** The topic's {@code key.partitioner}. */
+    KeyPartitioner configured() {
+        return configured;
     }
 
     long knownAtNanos() {

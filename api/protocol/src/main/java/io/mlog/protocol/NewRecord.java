@@ -1,6 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.AppendHeaders;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -48,6 +50,49 @@ public record NewRecord(
     /** Creates a record, encoding the key and the value in UTF-8. */
     public static NewRecord of(String key, String value) {
         return of(Bytes.utf8(key), Bytes.utf8(value));
+    }
+
+    /** Creates a tombstone, which deletes a key. */
+    public static NewRecord tombstone(Bytes key) {
+        return new NewRecord(Objects.requireNonNull(key), null, List.of());
+    }
+
+    /**
+     * Returns this record with a condition: the key's last record has this offset, and is not a
+     * tombstone. Otherwise the record fails with CONDITION_FAILED. The topic needs the config
+     * {@code key.conditions}.
+     */
+    public NewRecord ifOffset(long offset) {
+        Range.check("offset", offset, 0, Long.MAX_VALUE);
+        return with(AppendHeaders.IF_OFFSET, Bytes.utf8(Long.toString(offset)));
+    }
+
+    /** As {@link #ifOffset}, with the condition that the key has no record, or was deleted. */
+    public NewRecord ifAbsent() {
+        return with(AppendHeaders.IF_OFFSET, Bytes.utf8(AppendHeaders.ABSENT));
+    }
+
+    /**
+     * Returns this record with an ID, under which it is stored once within the topic's {@code
+     * deduplication.window.ms}. A repetition is acknowledged with the offset of the original. A
+     * different record with the same ID in the same partition fails with ID_REUSED.
+     *
+     * @param id 1 to 256 bytes in UTF-8
+     */
+    public NewRecord withId(String id) {
+        Bytes bytes = Bytes.utf8(id);
+        Range.check(
+                bytes.length() > 0 && bytes.length() <= AppendHeaders.MAX_ID_BYTES,
+                "the ID has %s bytes, but must have between 1 and %s"
+                        .formatted(bytes.length(), AppendHeaders.MAX_ID_BYTES));
+        return with(AppendHeaders.ID, bytes);
+    }
+
+    private NewRecord with(String name, Bytes content) {
+        List<RecordHeader> all = new ArrayList<>(headers);
+        all.removeIf(header -> header.key().equals(name));
+        all.add(new RecordHeader(name, content));
+        return new NewRecord(key, value, all, timestampMs);
     }
 
     /** Bytes of key, value and headers, without any framing. */

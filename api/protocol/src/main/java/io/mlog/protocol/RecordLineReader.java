@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.mlog.model.AppendHeaders;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
@@ -113,9 +114,17 @@ final class RecordLineReader {
         // rpk omits the value of a tombstone.
         Bytes bytes = fromRpk && partition.isPresent() ? value.bytes : value.required();
         return new RecordLine(
-                partition,
-                new NewRecord(
-                        key.bytes, bytes, headers == null ? List.of() : headers, timestampMs));
+                partition, new NewRecord(key.bytes, bytes, headersToWrite(), timestampMs));
+    }
+
+    /** A line with an offset was read from a log, so its condition and its ID have been applied. */
+    private List<RecordHeader> headersToWrite() {
+        if (headers == null) {
+            return List.of();
+        }
+        return hasOffset
+                ? headers.stream().filter(each -> !AppendHeaders.contains(each.key())).toList()
+                : headers;
     }
 
     private void readField(String field) throws IOException {
