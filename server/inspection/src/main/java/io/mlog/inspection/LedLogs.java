@@ -1,5 +1,6 @@
 package io.mlog.inspection;
 
+import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -8,6 +9,7 @@ import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.RecordsCheck;
 import io.mlog.services.Services;
+import io.mlog.services.keys.KeyService;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.WorkMemory;
 import io.mlog.services.records.CommittedReader;
@@ -105,6 +107,13 @@ final class LedLogs {
 
     OffsetFound find(TopicPartition partition, OffsetWanted wanted) {
         return await(services.records().findOffset(partition, new OffsetWanted.Stable(wanted)));
+    }
+
+    /** Empty if the topic has no key index. */
+    Optional<KeyService> keys(TopicImage topic) {
+        return KeySettings.of(services.topics().metadata(), topic).index()
+                ? Optional.of(services.records().keys())
+                : Optional.empty();
     }
 
     CommittedReader reader(MemoryBudget memory) {

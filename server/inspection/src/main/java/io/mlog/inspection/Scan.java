@@ -4,7 +4,7 @@ import io.mlog.protocol.Search;
 import io.mlog.services.records.CommittedReader;
 
 /** The search of one span of a partition, in one direction. One thread; blocks. */
-sealed interface Scan permits BackwardScan, ForwardScan {
+sealed interface Scan permits BackwardScan, ForwardScan, KeyScan {
     ScanState state();
 
     /** Removes the next match. */

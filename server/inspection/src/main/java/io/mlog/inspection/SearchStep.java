@@ -56,7 +56,8 @@ final class SearchStep {
     Search.Response run() {
         TopicImage topic = logs.topic(request.topic());
         RecordTest test = new RecordTest(request, decoding);
-        begin(topic, test);
+        Optional<KeyPages> index = KeyPages.of(logs, topic, request);
+        begin(topic, test, index);
         long stepMs = test.isFetch() ? Turns.TURN_MS : STEP_MS;
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stepMs);
         // Of two at one time that with a match goes first: the other's search could make it forget.
@@ -78,7 +79,7 @@ final class SearchStep {
             if (!scan.state().matches.isEmpty()) {
                 matches.add(scan.take());
                 bytes += RecordTest.weight(matches.getLast());
-            } else if (System.nanoTime() - endNanos < 0) {
+            } else if (System.nanoTime() - endNanos < index.map(KeyPages::lostNanos).orElse(0L)) {
                 advance(scan);
             } else {
                 break;
@@ -101,7 +102,7 @@ final class SearchStep {
                 test.isFetch() ? Optional.of(topic.id()) : Optional.empty());
     }
 
-    private void begin(TopicImage topic, RecordTest test) {
+    private void begin(TopicImage topic, RecordTest test, Optional<KeyPages> index) {
         List<Search.Span> spans =
                 request.spans().isEmpty()
                         ? topic.partitions().stream()
@@ -113,21 +114,21 @@ final class SearchStep {
                                                 OptionalLong.empty()))
                                 .toList()
                         : request.spans();
+        Function<Search.Span, Scan> logScans =
+                span -> {
+                    var partition = new TopicPartition(topic.name(), span.partition());
+                    return request.oldestFirst()
+                            ? new ForwardScan(logs, test, span, partition)
+                            : new BackwardScan(logs, test, span, partition);
+                };
         for (Search.Span span : spans) {
             logs.status(topic, span.partition())
-                    .ifPresent(log ->
-                            scans.add(
-                                    request.oldestFirst()
-                                            ? new ForwardScan(
-                                                    logs,
-                                                    test,
-                                                    readable(span, log),
-                                                    log.partition())
-                                            : new BackwardScan(
-                                                    logs,
-                                                    test,
-                                                    readable(span, log),
-                                                    log.partition())));
+                    .map(log -> readable(span, log))
+                    .map(readable ->
+                            index.isPresent()
+                                    ? new KeyScan(logs, test, index.get(), readable, logScans)
+                                    : logScans.apply(readable))
+                    .ifPresent(scans::add);
         }
     }
 

@@ -18,6 +18,7 @@ import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Services;
+import io.mlog.services.keys.KeyService;
 import io.mlog.services.memory.MemoryBudget;
 import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.records.FetchCommand;
@@ -55,6 +56,7 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
     static final String VERSION = MetadataLevel.told("0.2.0", "test");
 
     final FakeTopics topics = new FakeTopics();
+    final FakeKeys keys = new FakeKeys();
     final Set<String> offlineNodes = new HashSet<>();
 
     /** The topics whose files this broker would drop. */
@@ -189,6 +191,11 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
     @Override
     public List<String> raftVoters() {
         return List.of("n1", "n2", "n3");
+    }
+
+    @Override
+    public KeyService keys() {
+        return keys;
     }
 
     @Override

@@ -51,6 +51,14 @@ final class MemoryLog {
         append(Codec.NONE, timeMs, values);
     }
 
+    /** Appends one batch whose records have this key. */
+    void append(long timeMs, String key, List<String> values) {
+        RecordBatchBuilder batch = builder(Codec.NONE);
+        values.forEach(
+                value -> batch.append(timeMs, UTF_8.encode(key), UTF_8.encode(value), List.of()));
+        store(batch.build(), timeMs, values.size());
+    }
+
     void append(Codec codec, long timeMs, String... values) {
         append(builder(codec), timeMs, values);
     }

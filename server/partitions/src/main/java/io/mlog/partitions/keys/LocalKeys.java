@@ -75,6 +75,16 @@ public final class LocalKeys implements KeyService {
         return read(partition, reader -> reader.count(SortKeys.SCHEMA_KEY) > 0, null);
     }
 
+    @Override
+    public boolean isComplete(TopicPartition partition) {
+        try {
+            KeyIndex index = indexes.apply(partition);
+            return index != null && index.isComplete();
+        } catch (MlogException notHosted) {
+            return false;
+        }
+    }
+
     private <T> CompletableFuture<T> read(
             TopicPartition partition, Function<KeyReader, T> query, @Nullable LoopBudget budget) {
         try {

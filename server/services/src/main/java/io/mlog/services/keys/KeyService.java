@@ -65,4 +65,7 @@ public interface KeyService {
      * with 0, or its record has the header {@code __key_schema_id}. Fails as {@link #misplaced}.
      */
     CompletableFuture<Boolean> mayHaveSchemaKeys(TopicPartition partition);
+
+    /** False if a read would wait for the index to be built, or the partition has no index here. */
+    boolean isComplete(TopicPartition partition);
 }
