@@ -23,6 +23,7 @@ import io.mlog.cli.login.WhoAmICommand;
 import io.mlog.cli.queue.QueueCommand;
 import io.mlog.cli.records.ConsumeCommand;
 import io.mlog.cli.records.ConsumerCommand;
+import io.mlog.cli.records.GetCommand;
 import io.mlog.cli.records.ProduceCommand;
 import io.mlog.cli.records.ProducerCommand;
 import io.mlog.cli.records.SearchCommand;
@@ -84,6 +85,7 @@ public final class Mlog {
                     CommandTree.of(ServerCommand.class),
                     CommandTree.of(ProduceCommand.class),
                     CommandTree.of(ConsumeCommand.class),
+                    CommandTree.of(GetCommand.class),
                     CommandTree.of(SearchCommand.class),
                     TopicCommand.tree(),
                     CommandTree.of(TrainCommand.class),
@@ -230,7 +232,7 @@ public final class Mlog {
             error.printStackTrace(err);
         }
         err.flush();
-        return CommandLine.ExitCode.SOFTWARE;
+        return line.getCommandSpec().exitCodeOnExecutionException();
     }
 
     private static boolean isVerbose(CommandLine line) {

@@ -1,14 +1,15 @@
 package io.mlog.cli.records;
 
 import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.cli.terminal.Terminal;
 import io.mlog.cli.topic.TopicsOption;
 import io.mlog.client.AdminClient;
+import io.mlog.client.ConsumedRecord;
 import io.mlog.client.ConsumerClient;
 import io.mlog.client.ConsumerConfig;
+import io.mlog.client.KeyClient;
 import io.mlog.client.RebalanceListener;
 import io.mlog.client.ShareConsumer;
 import io.mlog.client.ShareStart;
@@ -17,8 +18,6 @@ import io.mlog.client.Subscription;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -26,9 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -98,24 +100,15 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             description = "Exit after N records.")
     private Optional<Long> max = Optional.empty();
 
-    @Option(
-            names = "--output",
-            paramLabel = "plain|json",
-            description =
-                    "Output format. plain (default) prints each value on a line. json prints an"
-                            + " object with partition, offset, timestampMs, key, value and headers."
-                            + " With several topics or a pattern, the object also has topic.")
-    private Optional<Output> output = Optional.empty();
+    @Mixin private PrintOptions printing = new PrintOptions();
 
     @Option(
-            names = {"-f", "--format"},
-            paramLabel = "TEXT",
-            converter = FieldFormat.Converter.class,
+            names = "--latest",
             description =
-                    "Template to print for each record, instead of --output. Fields: "
-                            + FieldFormat.HELP
-                            + ".")
-    private Optional<FieldFormat> format = Optional.empty();
+                    "Print the current value of every key that is not deleted, and exit. The"
+                            + " topic needs the config key.index. To start at the end of the log,"
+                            + " use --new.")
+    private boolean latest;
 
     @Option(
             names = {"-e", "--until-end"},
@@ -130,17 +123,6 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                             + " default, reading stops at the last stable offset.")
     private boolean uncommitted;
 
-    @Option(
-            names = "--decode",
-            description =
-                    "Print keys and values that have a schema ID as JSON. With --output json, add"
-                            + " the fields decoded and decodedKey. This is the default of 'mlog"
-                            + " consume' on a terminal.")
-    private boolean decode;
-
-    @Option(names = "--raw", description = "Print the stored bytes, also on a terminal.")
-    private boolean raw;
-
     /** Connected when the first record needs decoding. */
     private Optional<AdminClient> admin = Optional.empty();
 
@@ -148,14 +130,13 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         checkOutput();
         Subscription subscription = subscription();
-        boolean several = !subscription.isSingleTopic();
-        RecordForm form =
-                format.<RecordForm>map(given -> given)
-                        .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN), several));
-        RecordPrinter printer = new RecordPrinter(new FileOutputStream(FileDescriptor.out), form);
-        RecordDecoder decoder = decoder();
+        RecordPrinter printer = printing.printer(!subscription.isSingleTopic());
+        RecordDecoder decoder =
+                printing.decoder(this::admin, decodesByDefault(), spec.commandLine().getErr());
         try {
-            if (shareGroup.isPresent()) {
+            if (latest) {
+                printCurrentValues(subscription, new StreamPrinter(printer, decoder));
+            } else if (shareGroup.isPresent()) {
                 share(shareGroup.get(), subscription, printer, decoder);
             } else {
                 consume(subscription, printer, decoder);
@@ -186,12 +167,39 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         }
     }
 
+    private void printCurrentValues(Subscription subscription, StreamPrinter printer)
+            throws IOException {
+        if (Stream.of(id, group, shareGroup, start.chosen()).anyMatch(Optional::isPresent)
+                || uncommitted) {
+            throw wrong(
+                    "--latest cannot be combined with a group, --id, a start position or --uncommitted, because it prints the current value of every key");
+        }
+        if (partitions.stream().anyMatch(partition -> partition < 0)) {
+            throw wrong("--partition must be at least 0");
+        }
+        checkMatches(subscription);
+        KeyClient keys = KeyClient.using(admin());
+        List<Supplier<Stream<ConsumedRecord>>> sources = new ArrayList<>();
+        for (String topic : subscription.topics(admin())) {
+            if (partitions.isEmpty()) {
+                sources.add(() -> keys.currentValues(topic));
+            }
+            for (int partition : new TreeSet<>(partitions)) {
+                sources.add(() -> keys.currentValues(new TopicPartition(topic, partition)));
+            }
+        }
+        long left = max.orElse(Long.MAX_VALUE);
+        for (int i = 0; i < sources.size() && left > 0; i++) {
+            left -= printer.print(sources.get(i).get().limit(left));
+        }
+    }
+
     private void checkMatches(Subscription subscription) {
         if (subscription.isPattern() && subscription.topics(admin()).isEmpty()) {
             String none =
                     "no topic's whole name matches the regular expression '%s'"
                             .formatted(subscription);
-            if (untilEnd) {
+            if (untilEnd || latest) {
                 throw new MlogException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, none);
             }
             notice(none + "; waiting for such a topic");
@@ -275,17 +283,6 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     /** Whether records are decoded when neither {@code --decode} nor {@code --raw} is given. */
     abstract boolean decodesByDefault();
 
-    private RecordDecoder decoder() {
-        RecordDecoder.Mode unasked =
-                !raw && decodesByDefault() ? RecordDecoder.Mode.AUTOMATIC : RecordDecoder.Mode.OFF;
-        return new RecordDecoder(
-                (topic, records) -> admin().schemas().decode(topic, records),
-                decode ? RecordDecoder.Mode.REQUIRED : unasked,
-                format.map(FieldFormat::hasKey).orElse(output.equals(Optional.of(Output.JSON))),
-                new DecodeNotices(spec.commandLine().getErr()),
-                System::nanoTime);
-    }
-
     private AdminClient admin() {
         if (admin.isEmpty()) {
             admin = Optional.of(AdminClient.connect(connect.connection()));
@@ -337,11 +334,9 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     }
 
     private void checkOutput() {
-        if (format.isPresent() && output.isPresent()) {
-            throw wrong("--format and --output cannot be combined");
-        }
-        if (decode && raw) {
-            throw wrong("--decode and --raw cannot be combined");
+        Optional<String> fault = printing.fault();
+        if (fault.isPresent()) {
+            throw wrong(fault.get());
         }
         if (max.filter(count -> count < 1).isPresent()) {
             throw wrong("--max must be at least 1, but is " + max.get());

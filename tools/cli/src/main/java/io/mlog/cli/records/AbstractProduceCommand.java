@@ -13,6 +13,7 @@ import io.mlog.client.ProducerConfig;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordLine;
 import java.io.CharConversionException;
 import java.io.Closeable;
@@ -49,6 +50,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private TopicOption topic = new TopicOption();
     @Mixin private RecordOptions records = new RecordOptions();
+    @Mixin private CheckOptions checks = new CheckOptions();
     @Mixin private EncodingOptions encoding = new EncodingOptions();
 
     @Option(
@@ -80,6 +82,11 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     private final ReadAhead readAhead = new ReadAhead();
 
     /**
+     * Sends the only record at the end of the input, so that no part of a longer input is stored.
+     */
+    private Optional<Runnable> held = Optional.empty();
+
+    /**
      * @param name of the command in error messages
      */
     AbstractProduceCommand(String name) {
@@ -99,7 +106,10 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         String topicName = topic.name();
         Optional<String> fault =
-                records.fault().or(encoding::fault).or(() -> schemas.fault(records));
+                records.fault()
+                        .or(encoding::fault)
+                        .or(() -> schemas.fault(records))
+                        .or(() -> checks.fault(records));
         if (fault.isPresent()) {
             throw new ParameterException(spec.commandLine(), fault.get());
         }
@@ -108,7 +118,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
         }
         PrintWriter err = spec.commandLine().getErr();
         boolean typed = Terminal.is(Terminal.Stream.IN);
-        SendProgress progress = new SendProgress(name, err, typed);
+        SendProgress progress = new SendProgress(name, err, typed || checks.takesOneRecord());
         try (Closeable _ = progress.live(!typed && Terminal.is(Terminal.Stream.ERR));
                 ProducerClient producer = ProducerClient.connect(config(err));
                 ProcessEnd.Watch _ =
@@ -119,6 +129,7 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             } else {
                 readInput(progress, lines -> sendLines(producer, topicName, progress, lines));
             }
+            held.filter(_ -> !progress.isOver()).ifPresent(Runnable::run);
             producer.flush();
         }
         progress.finish(acks, output);
@@ -222,15 +233,33 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             SendProgress progress,
             RecordLine line,
             long number) {
+        if (!checks.takesOneRecord()) {
+            sendNow(producer, topicName, progress, line, number);
+        } else if (held.isEmpty()) {
+            held = Optional.of(() -> sendNow(producer, topicName, progress, line, number));
+        } else {
+            progress.refused(
+                    number,
+                    "--if-offset and --id apply to one record, but the input has several lines; nothing was sent");
+        }
+    }
+
+    private void sendNow(
+            ProducerClient producer,
+            String topicName,
+            SendProgress progress,
+            RecordLine line,
+            long number) {
+        NewRecord record = checks.applyTo(line.record());
         OptionalInt chosen =
                 partition.isPresent() ? OptionalInt.of(partition.get()) : line.partition();
-        int sizeBytes = line.record().sizeBytes();
+        int sizeBytes = record.sizeBytes();
         progress.sent();
         try {
             (chosen.isPresent()
                             ? producer.send(
-                                    new TopicPartition(topicName, chosen.getAsInt()), line.record())
-                            : producer.send(topicName, line.record()))
+                                    new TopicPartition(topicName, chosen.getAsInt()), record)
+                            : producer.send(topicName, record))
                     .whenComplete((where, error) -> {
                         progress.settled(number, where, error);
                         readAhead.settled(sizeBytes, where);

@@ -27,6 +27,8 @@ import picocli.CommandLine.Command;
             "  mlog consume orders --new --format '%%p %%o %%k: %%s\\n'",
             "  mlog consume orders --at -15m --output json",
             "  mlog consume orders --decode --until-end | jq .ship.city",
+            "  # Print the current value of every key and exit:",
+            "  mlog consume accounts --latest --format '%%k: %%s\\n'",
             "  # Print the last 10 records of each partition and exit:",
             "  mlog consume orders --offset -10 --until-end"
         })

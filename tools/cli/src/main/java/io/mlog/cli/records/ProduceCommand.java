@@ -22,6 +22,8 @@ import picocli.CommandLine.Command;
             "  echo '{\"id\":7}:{\"apples\":2}' | mlog produce orders -K : --key-schema latest --schema latest",
             "  # Delete the key alice from a compacted topic:",
             "  echo alice: | mlog produce users --key-separator : --tombstones",
+            "  # Write only if the last record of the key ann has offset 17, and only once:",
+            "  echo 5 | mlog produce accounts --key ann --if-offset 17 --id payment-1",
             "  # Copy a topic with its keys, headers, timestamps and partitions:",
             "  mlog consume orders --until-end --output json | mlog produce copy --input json"
         })

@@ -306,7 +306,7 @@ public final class SearchCommand implements Callable<Integer> {
         }
         try {
             return new RecordFilter(
-                    key.map(Bytes::utf8).or(() -> keyHex.map(this::bytes)),
+                    key.map(Bytes::utf8).or(() -> keyHex.map(hex -> hexKey(spec, hex))),
                     contains,
                     header,
                     field,
@@ -321,11 +321,13 @@ public final class SearchCommand implements Callable<Integer> {
         }
     }
 
-    private Bytes bytes(String hex) {
+    /** Reads the value of {@code --key-hex}. */
+    static Bytes hexKey(CommandSpec command, String hex) {
         try {
             return Bytes.of(HexFormat.of().parseHex(hex));
         } catch (IllegalArgumentException e) {
-            throw refused(
+            throw new ParameterException(
+                    command.commandLine(),
                     "--key-hex must be pairs of hexadecimal digits, but is '%s'".formatted(hex));
         }
     }

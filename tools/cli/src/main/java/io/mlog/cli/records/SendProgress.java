@@ -7,6 +7,9 @@ import io.mlog.model.Acks;
 import io.mlog.model.Plural;
 import java.io.Closeable;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts sent and acknowledged records, and reports them on stderr: each record if the input is
- * typed, otherwise a summary. Any thread.
+ * typed or is one record, otherwise a summary. Any thread.
  */
 final class SendProgress {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -33,6 +36,9 @@ final class SendProgress {
     private final LongAdder acknowledged = new LongAdder();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private volatile boolean interrupted;
+
+    /** The last acknowledgement that was reported. */
+    private volatile @Nullable Acknowledged last;
 
     SendProgress(String command, PrintWriter err, boolean each) {
         this.command = command;
@@ -104,9 +110,15 @@ final class SendProgress {
         }
         acknowledged.increment();
         if (each && where != null && where.offset() != Acknowledged.UNKNOWN_OFFSET) {
+            last = where;
             err.println(
-                    "  partition %d, offset %d"
-                            .formatted(where.partition().partition(), where.offset()));
+                    "  partition %d, offset %d%s"
+                            .formatted(
+                                    where.partition().partition(),
+                                    where.offset(),
+                                    where.duplicate()
+                                            ? " (a duplicate, so not stored again)"
+                                            : ""));
             err.flush();
         }
     }
@@ -160,18 +172,15 @@ final class SendProgress {
         long count = acknowledged.sum();
         String word = acks.name().toLowerCase(Locale.ROOT);
         if (output.isJson()) {
-            output.tell(
-                    "",
-                    "sent",
-                    sent.sum(),
-                    "acknowledged",
-                    count,
-                    "acks",
-                    word,
-                    "ms",
-                    Math.round(seconds * 1000),
-                    "failure",
-                    failure());
+            List<Object> fields = new ArrayList<>();
+            Collections.addAll(fields, "sent", sent.sum(), "acknowledged", count, "acks", word);
+            Collections.addAll(fields, "ms", Math.round(seconds * 1000), "failure", failure());
+            Acknowledged only = last;
+            if (only != null && count == 1) {
+                Collections.addAll(fields, "partition", only.partition().partition());
+                Collections.addAll(fields, "offset", only.offset(), "duplicate", only.duplicate());
+            }
+            output.tell("", fields.toArray());
         } else {
             say(
                     String.format(
