@@ -12,6 +12,7 @@ import io.mlog.services.text.ReleasedErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class Delivery {
     private final List<PostedRecord> records;
     private final int[] partitions;
     private final long[] offsets;
+    private final BitSet duplicates = new BitSet();
     private final Map<Integer, Deque<PostedRecord>> unsent = new TreeMap<>();
 
     private record Batch(
@@ -84,7 +86,7 @@ final class Delivery {
             List<Problem> problems = new ArrayList<>();
             for (Batch batch : sendSome(client, acks)) {
                 try {
-                    acknowledged(batch.records(), Problem.await(batch.response()).baseOffset());
+                    acknowledged(batch.records(), Problem.await(batch.response()));
                 } catch (Problem problem) {
                     problems.add(located(problem, batch.records()));
                 }
@@ -135,9 +137,14 @@ final class Delivery {
         return bytes;
     }
 
-    private void acknowledged(List<PostedRecord> batch, long baseOffset) {
+    private void acknowledged(List<PostedRecord> batch, ProduceBatch.Response response) {
         for (int i = 0; i < batch.size(); i++) {
-            offsets[batch.get(i).index()] = baseOffset + i;
+            offsets[batch.get(i).index()] = response.baseOffset() + i;
+        }
+        for (ProduceBatch.Duplicate duplicate : response.duplicates()) {
+            int index = batch.get(duplicate.index()).index();
+            offsets[index] = duplicate.offset();
+            duplicates.set(index);
         }
     }
 
@@ -166,12 +173,19 @@ final class Delivery {
                 .toList();
     }
 
+    long firstOffset() {
+        return offsets[0];
+    }
+
     /** A JSON array with each record's partition and offset, followed by {@code moreFields}. */
     String offsetsJson(String moreFields) {
         StringBuilder json = new StringBuilder("[");
         for (int i = 0; i < records.size(); i++) {
             json.append(i == 0 ? "{" : ",{").append("\"partition\":").append(partitions[i]);
-            json.append(",\"offset\":").append(offsets[i]).append(moreFields).append('}');
+            json.append(",\"offset\":").append(offsets[i]);
+            json.append(duplicates.get(i) ? ",\"duplicate\":true" : "")
+                    .append(moreFields)
+                    .append('}');
         }
         return json.append(']').toString();
     }

@@ -57,7 +57,7 @@ final class PostedBody implements BodyFormat {
         keyField = query.text("key-field");
         partition = query.partition();
         // An immutable list is shared by all records instead of being copied for each.
-        headers = List.copyOf(query.all("header").stream().map(PostedBody::header).toList());
+        headers = List.copyOf(headers(query));
         if (input == Input.RECORDS
                 && (key.isPresent() || keyField.isPresent() || !headers.isEmpty())) {
             throw Problem.invalid(
@@ -71,6 +71,11 @@ final class PostedBody implements BodyFormat {
             case "lines" -> Input.LINES;
             default -> throw Query.invalid("input", word, "json or lines");
         };
+    }
+
+    /** The record headers of the parameter {@code header}. */
+    static List<RecordHeader> headers(Query query) {
+        return query.all("header").stream().map(PostedBody::header).toList();
     }
 
     private static RecordHeader header(Bytes pair) {

@@ -28,6 +28,11 @@ record PostedRecord(int index, int line, OptionalInt partition, NewRecord record
         }
     }
 
+    /** Another record in this one's position. */
+    PostedRecord with(NewRecord other) {
+        return new PostedRecord(index, line, partition, other);
+    }
+
     Problem locate(Problem problem) {
         return problem.at(index, line);
     }

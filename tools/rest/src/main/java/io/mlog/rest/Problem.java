@@ -113,9 +113,11 @@ final class Problem extends RuntimeException {
             case UNKNOWN_TOPIC_OR_PARTITION, RESOURCE_NOT_FOUND -> 404;
             case NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED ->
                     409;
+            case MISPLACED_KEYS -> 409;
             case OFFSET_OUT_OF_RANGE -> 410;
+            case CONDITION_FAILED -> 412;
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> 413;
-            case INVALID_RECORD, INVALID_TIMESTAMP -> 422;
+            case INVALID_RECORD, INVALID_TIMESTAMP, ID_REUSED -> 422;
             case UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE, SASL_AUTHENTICATION_FAILED, TLS_FAILED ->
                     500;
             case BROKER_NOT_AVAILABLE -> 503;

@@ -1,9 +1,12 @@
 package io.mlog.rest;
 
 import io.mlog.client.AdminClient;
+import io.mlog.client.AppendChecks;
 import io.mlog.model.Acks;
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.StickyPartitioner;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.services.http.Http;
 import io.mlog.services.http.Http.Response;
 import io.mlog.services.text.JsonText;
@@ -25,15 +28,29 @@ final class ProduceRoutes {
 
     private final Clients clients;
     private final RestMemory memory;
+    private final KeyRoutes keys;
     private final StickyPartitioner.ByTopic keyless =
             new StickyPartitioner.ByTopic(Integer.MAX_VALUE);
 
     private record Options(
-            String topic, BodyFormat format, Optional<ValueSchema> schema, Acks acks) {}
+            String topic,
+            BodyFormat format,
+            Optional<ValueSchema> schema,
+            Acks acks,
+            CheckedWrite checks) {
+        /** A topic with the default configs could not be read by key, or honor a condition. */
+        boolean createsTopic() {
+            return checks.isEmpty() && !(format instanceof KeyBody);
+        }
+    }
 
-    ProduceRoutes(Clients clients, RestMemory memory) {
+    /** The JSON array of all offsets, and the offset of the first record. */
+    private record Written(String offsets, long firstOffset) {}
+
+    ProduceRoutes(Clients clients, RestMemory memory, KeyRoutes keys) {
         this.clients = clients;
         this.memory = memory;
+        this.keys = keys;
     }
 
     Response produce(Http.Request request, Query query) {
@@ -42,12 +59,39 @@ final class ProduceRoutes {
                         query.variable("topic"),
                         new PostedBody(query, mediaType(request)),
                         ValueSchema.of(query),
-                        acks(query));
-        String offsets = write(request, options, "");
+                        acks(query),
+                        CheckedWrite.of(request.headers()));
+        return response(200, options, write(request, options, ""));
+    }
+
+    /** Appends a key's value, or its tombstone. */
+    Response writeKey(Http.Request request, Query query, boolean deletes) {
+        Options options =
+                new Options(
+                        query.variable("topic"),
+                        new KeyBody(KeyRoutes.key(query), PostedBody.headers(query), deletes),
+                        ValueSchema.of(query),
+                        Acks.ALL,
+                        CheckedWrite.of(request.headers()));
+        Written written = write(request, options, "");
+        return deletes
+                ? response(200, options, written)
+                : response(
+                                options.checks().conditions().requireAbsence() ? 201 : 200,
+                                options,
+                                written)
+                        .with("ETag", Preconditions.tag(written.firstOffset()));
+    }
+
+    private static Response response(int status, Options options, Written written) {
         return Response.of(
-                200,
+                status,
                 "application/json",
-                "{\"topic\":" + JsonText.of(options.topic()) + ",\"offsets\":" + offsets + "}\n");
+                "{\"topic\":"
+                        + JsonText.of(options.topic())
+                        + ",\"offsets\":"
+                        + written.offsets()
+                        + "}\n");
     }
 
     /** Any failed record fails the request, because some clients ignore the errors of records. */
@@ -57,15 +101,16 @@ final class ProduceRoutes {
                         query.variable("topic"),
                         new RestProxyBody(mediaType(request), query.partition()),
                         Optional.empty(),
-                        Acks.ALL);
-        String offsets = write(request, options, ",\"error_code\":null,\"error\":null");
+                        Acks.ALL,
+                        CheckedWrite.NONE);
+        String offsets = write(request, options, ",\"error_code\":null,\"error\":null").offsets();
         return Response.of(
                 200,
                 RestProxyMetadata.MEDIA_TYPE,
                 "{\"offsets\":" + offsets + ",\"key_schema_id\":null,\"value_schema_id\":null}");
     }
 
-    private String write(Http.Request request, Options options, String moreFields) {
+    private Written write(Http.Request request, Options options, String moreFields) {
         ByteBuffer body = request.body();
         long objects = options.format().maxObjects(body);
         long bytes =
@@ -83,7 +128,7 @@ final class ProduceRoutes {
      * If the encoded values outgrow their lease, the request drops them and waits for a larger one.
      * Requests that kept their memory while they waited for more could block each other.
      */
-    private String writeWithMemory(
+    private Written writeWithMemory(
             Clients.Session session,
             ByteBuffer body,
             Options options,
@@ -94,17 +139,19 @@ final class ProduceRoutes {
                 options.schema().isEmpty() ? 0 : (long) body.remaining() + FIRST_GROWTH_BYTES;
         while (true) {
             long encodedBytes = wantedBytes > mostBytes / 2 ? mostBytes : wantedBytes;
-            Optional<String> offsets =
+            Optional<Written> written =
                     memory.forWrite(
                             session.caller(),
                             parsedBytes + encodedBytes,
                             _ ->
                                     records(session.admin(), body, options, encodedBytes)
-                                            .map(records ->
-                                                    deliver(session, records, options)
-                                                            .offsetsJson(moreFields)));
-            if (offsets.isPresent()) {
-                return offsets.get();
+                                            .map(records -> deliver(session, records, options))
+                                            .map(done ->
+                                                    new Written(
+                                                            done.offsetsJson(moreFields),
+                                                            done.firstOffset())));
+            if (written.isPresent()) {
+                return written.get();
             }
             if (encodedBytes == mostBytes) {
                 throw Problem.tooLarge(
@@ -133,10 +180,37 @@ final class ProduceRoutes {
 
     private Delivery deliver(Clients.Session session, List<PostedRecord> records, Options options) {
         AdminClient admin = session.admin();
-        TopicLayout topic =
-                TopicLayout.of(Problem.await(admin.records().describeOrCreate(options.topic())));
-        Delivery delivery = new Delivery(topic, records, keyless);
-        delivery.send(admin.records(), options.acks(), session.caller());
+        DescribeTopic.Response topic =
+                options.createsTopic()
+                        ? Problem.await(admin.records().describeOrCreate(options.topic()))
+                        : admin.describeTopic(options.topic());
+        if (options.checks().isEmpty()) {
+            return send(session, topic, records, options.acks());
+        }
+        if (records.size() > 1) {
+            throw Problem.invalid(
+                    "a request with If-Match, If-None-Match or Idempotency-Key must have one record, but has %d: send each in its own request"
+                            .formatted(records.size()));
+        }
+        PostedRecord only = records.getFirst();
+        return options.checks()
+                .run(
+                        only.record(),
+                        record -> send(session, topic, List.of(only.with(record)), options.acks()),
+                        key -> keys.offset(session, options.topic(), key));
+    }
+
+    private Delivery send(
+            Clients.Session session,
+            DescribeTopic.Response topic,
+            List<PostedRecord> records,
+            Acks acks) {
+        KeyPartitioner partitioner = topic.partitioner();
+        for (PostedRecord posted : records) {
+            AppendChecks.require(posted.record(), topic.topic(), partitioner, acks);
+        }
+        Delivery delivery = new Delivery(TopicLayout.of(topic), records, keyless);
+        delivery.send(session.admin().records(), acks, session.caller());
         return delivery;
     }
 

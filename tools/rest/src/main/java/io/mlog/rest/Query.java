@@ -17,7 +17,7 @@ final class Query {
 
     /** Rejects unknown parameters, because a misspelled key or condition would go unnoticed. */
     Query(Route route, RequestUri uri) {
-        uri.match(route.template)
+        route.match(uri)
                 .orElse(Map.of())
                 .forEach((name, value) -> values.put(name, List.of(Bytes.of(value.bytes()))));
         for (var parameter : uri.parameters().entrySet()) {

@@ -123,7 +123,7 @@ record ReadOptions(
         }
     }
 
-    private static Bytes hex(String text) {
+    static Bytes hex(String text) {
         try {
             return Bytes.of(HexFormat.of().parseHex(text));
         } catch (IllegalArgumentException e) {

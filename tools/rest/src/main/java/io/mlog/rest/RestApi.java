@@ -38,6 +38,7 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
     private final Clients clients;
     private final EndWatchers watchers;
     private final ProduceRoutes produce;
+    private final KeyRoutes keys;
     private final ConsumeRoutes consume;
     private final MetadataRoutes metadata;
     private final RestProxyMetadata proxy;
@@ -50,16 +51,17 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
         memory = new RestMemory(budget);
         clients = new Clients(pool, memory);
         watchers = new EndWatchers(clients, memory, threads);
-        produce = new ProduceRoutes(clients, memory);
+        keys = new KeyRoutes(clients, memory);
+        produce = new ProduceRoutes(clients, memory, keys);
         consume = new ConsumeRoutes(clients, memory, watchers, threads);
         metadata = new MetadataRoutes(clients, memory);
         proxy = new RestProxyMetadata(clients, memory);
     }
 
-    /** Only a POST has a body that is parsed. The brokers authorize the other requests. */
+    /** Checks a change before its body is read. The brokers authorize a GET. */
     @Override
     public Optional<Response> authorize(Request request) {
-        return request.method().equals("POST")
+        return !request.method().equals("GET")
                 ? find(request)
                         .flatMap(route -> denial(route, request))
                         .map(problem -> response(request, problem))
@@ -67,7 +69,7 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
     }
 
     private static Optional<Problem> denial(Route route, Request request) {
-        Map<String, RequestUri.Part> names = request.uri().match(route.template).orElseThrow();
+        Map<String, RequestUri.Part> names = route.match(request.uri()).orElseThrow();
         RequestUri.Part group = names.get("group");
         RequestUri.Part topic = names.get("topic");
         try {
@@ -85,7 +87,7 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
             Problem problem = Problem.of(denied);
             return Optional.of(
                     switch (route) {
-                        case PRODUCE -> problem.with("stored", List.of());
+                        case PRODUCE, PUT_KEY, DELETE_KEY -> problem.with("stored", List.of());
                         case REST_PROXY, REST_PROXY_TO_PARTITION ->
                                 problem.with("stored", List.of());
                         case ACCEPT, RELEASE, REJECT, RENEW -> problem.with("acknowledged", 0);
@@ -93,6 +95,7 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
                                 RECEIVE,
                                 CONSUME,
                                 VALUE,
+                                GET_KEY,
                                 TOPICS,
                                 TOPIC,
                                 OPENAPI,
@@ -111,7 +114,7 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
         return Stream.of(Route.values())
                 .filter(route ->
                         route.method.equals(request.method())
-                                && request.uri().match(route.template).isPresent())
+                                && route.match(request.uri()).isPresent())
                 .findFirst();
     }
 
@@ -138,15 +141,13 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
         RequestUri uri = request.uri();
         Optional<Route> found = find(request);
         if (found.isPresent()) {
-            if (request.method().equals("POST")) {
-                rejectConditions(request);
+            if (!request.method().equals("GET")) {
+                rejectConditions(found.get(), request);
             }
             return serve(found.get(), request, new Query(found.get(), uri));
         }
         List<Route> matching =
-                Stream.of(Route.values())
-                        .filter(route -> uri.match(route.template).isPresent())
-                        .toList();
+                Stream.of(Route.values()).filter(route -> route.match(uri).isPresent()).toList();
         if (matching.isEmpty()) {
             throw new Problem(
                     404,
@@ -170,11 +171,13 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
     }
 
     /** The status is 400, because clients retry a 501, and a 412 reports a failed condition. */
-    private static void rejectConditions(Request request) {
-        for (String name : Http.CONDITION_HEADERS) {
+    private static void rejectConditions(Route route, Request request) {
+        boolean checks =
+                route == Route.PRODUCE || route == Route.PUT_KEY || route == Route.DELETE_KEY;
+        for (String name : checks ? List.of("if-unmodified-since") : Http.CONDITION_HEADERS) {
             if (request.headers().containsKey(name)) {
                 throw Problem.invalid(
-                        "the header '%s' is not supported, so nothing was changed: remove it to send a request that is unconditional and not deduplicated"
+                        "the header '%s' is not supported by this route, so nothing was changed: remove it to send a request that is unconditional and not deduplicated"
                                 .formatted(name));
             }
         }
@@ -192,6 +195,8 @@ public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
             case REST_PROXY_BROKERS -> proxy.brokers(request);
             case CONSUME -> consume.consume(request, query);
             case VALUE -> consume.value(request, query);
+            case GET_KEY -> keys.get(request, query);
+            case PUT_KEY, DELETE_KEY -> produce.writeKey(request, query, route == Route.DELETE_KEY);
             case COMMIT -> metadata.commit(request, query);
             case RECEIVE -> workers().receive(request, query);
             case ACCEPT, RELEASE, REJECT, RENEW -> workers().acknowledge(route, request, query);

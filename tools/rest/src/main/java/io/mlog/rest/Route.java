@@ -1,6 +1,9 @@
 package io.mlog.rest;
 
+import io.mlog.services.http.RequestUri;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The routes, with the query parameters that each accepts. {@code openapi.json} describes them. */
 enum Route {
@@ -13,6 +16,9 @@ enum Route {
             "/v1/topics/{topic}/records",
             "from partition limit wait group decode key key-hex contains header field where since before"),
     VALUE("GET", "/v1/topics/{topic}/partitions/{partition}/records/{offset}", ""),
+    GET_KEY("GET", "/v1/topics/{topic}/keys/{key}", "partition decode key-hex"),
+    PUT_KEY("PUT", "/v1/topics/{topic}/keys/{key}", "header schema message key-hex"),
+    DELETE_KEY("DELETE", "/v1/topics/{topic}/keys/{key}", "header key-hex"),
     COMMIT("POST", "/v1/groups/{group}/offsets", ""),
     RECEIVE("POST", "/v1/groups/{group}/topics/{topic}/receive", "limit wait worker from decode"),
     ACCEPT("POST", "/v1/groups/{group}/topics/{topic}/accept", "receipt"),
@@ -41,6 +47,11 @@ enum Route {
         this.method = method;
         this.template = template;
         this.parameters = parameters;
+    }
+
+    /** The variables of the path; empty if it does not match. A key may contain slashes. */
+    Optional<Map<String, RequestUri.Part>> match(RequestUri uri) {
+        return template.endsWith("{key}") ? uri.matchWithRest(template) : uri.match(template);
     }
 
     List<String> parameters() {

@@ -8,7 +8,7 @@ import io.mlog.protocol.DescribeTopic;
 /** What reading and writing need from a topic's description. */
 record TopicLayout(
         String name, TopicId id, int partitions, long maxBatchBytes, KeyPartitioner partitioner) {
-    private static final long DEFAULT_BATCH_BYTES = 1 << 20;
+    static final long DEFAULT_BATCH_BYTES = 1 << 20;
 
     static TopicLayout of(DescribeTopic.Response topic) {
         return new TopicLayout(

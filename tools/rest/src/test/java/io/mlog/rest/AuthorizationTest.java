@@ -9,6 +9,7 @@ import io.mlog.fixtures.FakeCaller;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
+import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.http.Frontends;
 import io.mlog.services.http.Http.Request;
@@ -73,7 +74,20 @@ class AuthorizationTest {
         assertThat(authorize(uri, Caller.UNRESTRICTED)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"PUT", "DELETE"})
+    void aKeyIsChangedOnlyWithThePermissionToWrite(String method) {
+        FakeCaller reader = new FakeCaller((operation, _, _) -> operation == Operation.READ);
+        assertThat(authorize(method, "/v1/topics/a/keys/b/c", reader).orElseThrow().status())
+                .isEqualTo(403);
+        assertThat(authorize(method, "/v1/topics/a/keys/b/c", Caller.UNRESTRICTED)).isEmpty();
+    }
+
     private Optional<Response> authorize(String uri, Caller caller) {
+        return authorize("POST", uri, caller);
+    }
+
+    private Optional<Response> authorize(String method, String uri, Caller caller) {
         HttpSender sender =
                 new HttpSender(
                         caller,
@@ -85,7 +99,7 @@ class AuthorizationTest {
                         () -> false,
                         () -> true);
         Request request =
-                new Request("POST", new RequestUri(uri), Map.of(), ByteBuffer.allocate(0), sender);
+                new Request(method, new RequestUri(uri), Map.of(), ByteBuffer.allocate(0), sender);
         try (ClientPool pool = new ClientPool(broker);
                 RestApi records = new RestApi(pool, broker.memory());
                 Console console = new Console(pool, broker.workers())) {

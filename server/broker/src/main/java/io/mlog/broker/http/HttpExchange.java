@@ -274,7 +274,12 @@ final class HttpExchange {
         Map<String, String> headers = new HashMap<>();
         for (String name : PASSED_HEADERS) {
             if (request.headers().contains(name)) {
-                headers.put(name, request.headers().get(name));
+                // A condition that is split over several lines must not lose a part.
+                headers.put(
+                        name,
+                        Http.CONDITION_HEADERS.contains(name)
+                                ? String.join(", ", request.headers().getAll(name))
+                                : request.headers().get(name));
             }
         }
         return new Http.Request(

@@ -62,9 +62,9 @@ record RequestHead(String method, RequestUri uri, HttpHeaders headers, Peer peer
         return (depth <= 0 ? "./" : "../".repeat((int) depth)) + ownPath.substring(1);
     }
 
-    /** Omits the headers, which can contain passwords. */
+    /** Omits the headers, which can contain passwords, and the key of a record. */
     @Override
     public String toString() {
-        return method + " " + uri.path();
+        return method + " " + uri.path().replaceFirst("(?s)^(/v1/topics/[^/]+/keys/).+", "$1KEY");
     }
 }

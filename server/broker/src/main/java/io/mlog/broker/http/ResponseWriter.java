@@ -169,7 +169,10 @@ final class ResponseWriter {
                         HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
         setCommonHeaders(head.headers(), response.contentType());
         response.headers().forEach(head.headers()::set);
-        if (response.stream().isEmpty()) {
+        if (response.status() == 304) {
+            // A cache would apply the type and the length to the content that it has.
+            head.headers().remove(HttpHeaderNames.CONTENT_TYPE);
+        } else if (response.stream().isEmpty()) {
             HttpUtil.setContentLength(head, response.body().remaining());
         } else if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
             HttpUtil.setTransferEncodingChunked(head, true);
@@ -182,7 +185,7 @@ final class ResponseWriter {
                                 .set("access-control-allow-origin", origin)
                                 .set(
                                         "access-control-expose-headers",
-                                        "Mlog-Next, Mlog-Caught-Up, Retry-After")
+                                        "Mlog-Next, Mlog-Caught-Up, Retry-After, ETag")
                                 .set("vary", "origin"));
         if (!keepAlive || !request.protocolVersion().isKeepAliveDefault()) {
             head.headers().set("connection", keepAlive ? "keep-alive" : "close");

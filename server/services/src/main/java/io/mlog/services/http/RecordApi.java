@@ -3,6 +3,7 @@ package io.mlog.services.http;
 import io.mlog.services.schemas.RegistryApi;
 import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -31,6 +32,11 @@ public final class RecordApi implements HttpRoutes.Api {
     public boolean ownsJsonAt(String path) {
         String root = RequestUri.rootOf(path);
         return root.equals("topics") || root.equals("brokers");
+    }
+
+    @Override
+    public List<String> methods() {
+        return List.of("GET", "HEAD", "POST", "PUT", "DELETE");
     }
 
     @Override

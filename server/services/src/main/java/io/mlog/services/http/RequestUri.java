@@ -105,15 +105,25 @@ public final class RequestUri {
      * match.
      */
     public Optional<Map<String, Part>> match(String template) {
+        return match(List.of(template.split("/")), List.of(path.split("/")), false);
+    }
+
+    /** As {@link #match}, but the last variable is the rest of the path, which may be empty. */
+    public Optional<Map<String, Part>> matchWithRest(String template) {
         List<String> wanted = List.of(template.split("/"));
-        List<String> given = List.of(path.split("/"));
+        return match(wanted, List.of(path.split("/", wanted.size())), true);
+    }
+
+    private static Optional<Map<String, Part>> match(
+            List<String> wanted, List<String> given, boolean endsWithRest) {
         if (wanted.size() != given.size()) {
             return Optional.empty();
         }
         Map<String, Part> variables = new HashMap<>();
         for (int i = 0; i < wanted.size(); i++) {
             String segment = wanted.get(i);
-            if (segment.startsWith("{") && !given.get(i).isEmpty()) {
+            boolean isRest = endsWithRest && i == wanted.size() - 1;
+            if (segment.startsWith("{") && (isRest || !given.get(i).isEmpty())) {
                 variables.put(segment.substring(1, segment.length() - 1), new Part(given.get(i)));
             } else if (!segment.equals(given.get(i))) {
                 return Optional.empty();

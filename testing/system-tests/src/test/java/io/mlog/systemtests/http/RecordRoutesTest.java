@@ -574,7 +574,7 @@ final class RecordRoutesTest {
         web.post(records("conditional", ""), "first").expect(200);
         Map<String, String> bodies =
                 Map.of(
-                        records("conditional", ""),
+                        records("conditional", "key=k"),
                         "second",
                         "/topics/conditional",
                         "{\"records\":[{\"value\":2}]}",
@@ -597,8 +597,14 @@ final class RecordRoutesTest {
                                 proxyType,
                                 header,
                                 "*");
+                boolean needsConfig =
+                        request.getKey().contains("/records")
+                                && !header.equals("If-Unmodified-Since");
                 assertThat(reply.expect(400).body())
-                        .containsIgnoringCase("'" + header + "' is not supported");
+                        .containsIgnoringCase(
+                                needsConfig
+                                        ? "mlog topic alter conditional"
+                                        : "'" + header + "' is not supported");
             }
         }
 

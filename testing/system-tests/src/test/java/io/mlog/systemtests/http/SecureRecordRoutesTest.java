@@ -99,6 +99,34 @@ final class SecureRecordRoutesTest {
                                 "\"who\":\"User:alice\",\"from\":\"127.0.0.1\",\"what\":\"WRITE\",\"on\":\"topic salaries\""));
     }
 
+    @Test
+    void aLookupOrAConditionNeedsThePermissionToRead() throws Exception {
+        admin.createTopic(
+                "keyed",
+                1,
+                1,
+                Map.of(
+                        "key.partitioner",
+                        "murmur2",
+                        "key.index",
+                        "true",
+                        "key.conditions",
+                        "true"));
+        String key = "/v1/topics/keyed/keys/k";
+        Web dana = user("dana");
+        dana.send("PUT", key, "x").expect(403);
+
+        admin.alterAcls(List.of(acl("dana", Operation.WRITE, "keyed")), List.of());
+        dana.send("PUT", key, "1").expect(200);
+        dana.get(key).expect(403);
+        dana.send("PUT", key, "x", "If-Match", "\"0\"").expect(403);
+        dana.send("DELETE", key, "", "If-Match", "*").expect(403);
+
+        admin.alterAcls(List.of(acl("dana", Operation.READ, "keyed")), List.of());
+        assertThat(dana.get(key).expect(200).body()).isEqualTo("1");
+        dana.send("DELETE", key, "", "If-Match", "*").expect(200);
+    }
+
     static Stream<String> releasedRoutes() {
         return RELEASED.text().lines().filter(line -> line.matches("(GET|POST) .*"));
     }

@@ -122,6 +122,16 @@ public record Web(HttpClient client, String site, List<String> headers) {
                         BodyHandlers.ofString()));
     }
 
+    /** Sends a request with any method. */
+    public Reply send(String method, String path, String body, String... more)
+            throws IOException, InterruptedException {
+        HttpRequest.BodyPublisher content = HttpRequest.BodyPublishers.ofString(body);
+        return new Reply(
+                client.send(
+                        request(path, more).method(method, content).build(),
+                        BodyHandlers.ofString()));
+    }
+
     Events follow(String path, String... more) throws IOException, InterruptedException {
         HttpResponse<InputStream> response =
                 client.send(
