@@ -1,8 +1,10 @@
 package io.mlog.console;
 
+import io.mlog.client.AppendChecks;
 import io.mlog.client.SameObject;
 import io.mlog.client.Schemas;
 import io.mlog.console.registry.ValueEncoder;
+import io.mlog.model.Acks;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterTopic;
@@ -111,6 +113,7 @@ final class Commands {
         DescribeTopic.Response described = visit.admin().describeTopic(topic);
         int partitions = described.partitions().size();
         NewRecord record = encoded(visit, query, line.record());
+        AppendChecks.require(record, topic, described.partitioner(), Acks.ALL);
         Bytes key = record.key();
         int partition =
                 line.partition()

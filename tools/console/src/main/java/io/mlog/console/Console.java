@@ -79,6 +79,7 @@ public final class Console implements Pages, AutoCloseable {
                     route("configs", Kind.READ, TopicViews::configs),
                     route("volume", Kind.READ, RecordViews::volume),
                     route("record", Kind.READ, RecordViews::one),
+                    route("latest", Kind.READ, RecordViews::latest),
                     route("value", Kind.READ, RecordViews::value),
                     route(
                             "search",

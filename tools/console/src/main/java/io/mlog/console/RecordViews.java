@@ -10,6 +10,7 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DataFormat;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.LookUpKey;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Search;
 import java.util.ArrayList;
@@ -182,6 +183,35 @@ final class RecordViews {
                         Optional.empty(),
                         List.of()),
                 Decoded.ask(visit, query.text("topic"), record, filter(query), SHOWN_BYTES));
+    }
+
+    /** Where the latest record of a key is; without an offset if the key has no value. */
+    record Latest(boolean indexed, int partition, OptionalLong offset) {}
+
+    static Latest latest(Visit visit, Query query) {
+        Bytes key = filter(query).key().orElseThrow(() -> Query.refusal("the key is missing"));
+        var request =
+                new LookUpKey.Request(
+                        query.text("topic"),
+                        query.optionalInt("partition"),
+                        Optional.of(key),
+                        Optional.empty());
+        try {
+            LookUpKey.Response found =
+                    visit.admin().caller().await(visit.admin().records().lookUp(request));
+            return new Latest(
+                    true,
+                    found.partition(),
+                    found.records().stream()
+                            .filter(record -> record.value() != null)
+                            .mapToLong(FetchedRecord::offset)
+                            .findFirst());
+        } catch (MlogException e) {
+            if (e.code() == ErrorCode.INVALID_CONFIG || e.code() == ErrorCode.UNSUPPORTED_VERSION) {
+                return new Latest(false, 0, OptionalLong.empty());
+            }
+            throw e;
+        }
     }
 
     static Bytes value(Visit visit, Query query) {

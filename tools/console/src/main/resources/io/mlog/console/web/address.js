@@ -20,6 +20,7 @@ export const topicUrl = name => url(topicPath(name));
 // Not in the path, where every word can be the name of a topic.
 export const deletedUrl = like => url('/topics', { deleted: 1, like });
 export const recordUrl = (topic, { partition, offset }, view) => url(`${topicPath(topic)}/record`, { partition, offset, ...view });
+export const keyUrl = (topic, key) => url(topicPath(topic), key);
 // Not in the path: a group may be called "..".
 export const groupUrl = name => url('/groups', { name });
 export const brokerUrl = name => url('/brokers', { name });

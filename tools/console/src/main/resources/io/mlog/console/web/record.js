@@ -1,6 +1,6 @@
 // One record. What it holds is only ever shown as text.
 import { html, useState } from './ui.js';
-import { parameters, recordUrl, schemaUrl, url } from './address.js';
+import { keyUrl, parameters, recordUrl, schemaUrl, url } from './address.js';
 import { useAnswer } from './api.js';
 import { Copy } from './copy.js';
 import { DeadLetterUses } from './dead-letters.js';
@@ -19,6 +19,8 @@ const PREVIEW_CHARS = 1000;
 /** JSON with more lines is folded. */
 const UNFOLDED_LINES = 40;
 const SHOWN_HEADERS = 100;
+/** A longer key might not fit into a URL. */
+const LINKED_KEY_BYTES = 1000;
 /** The broker sends no more of a value than this. */
 const WHOLE_BYTES = 1 << 20;
 
@@ -79,8 +81,10 @@ const Facts = ({ record, raw }) => html`
     ${record.headers.length > SHOWN_HEADERS && html`<dt>Headers</dt><dd>${number(record.headers.length)} in total</dd>`}
   </dl>`;
 
+const asSearched = key => (key.base64 ? { key: hex(atob(key.base64)).replaceAll(' ', ''), hex: 1 } : { key: key.text });
+
 function Uses({ topic, record }) {
-  const { partition, offset, value, headers } = record;
+  const { partition, offset, key, value, headers } = record;
   const whole = (value?.size ?? 0) <= WHOLE_BYTES && headers.length <= SHOWN_HEADERS;
   return html`
     <div class="buttons">
@@ -88,6 +92,7 @@ function Uses({ topic, record }) {
       ${offset > 0 && html`<${Action} label="Delete earlier records…" needs=${['DELETE_RECORDS', topic]} dialog=${DeleteRecords} topic=${topic} partition=${partition} offset=${offset} />`}
       <${DeadLetterUses} topic=${topic} record=${record} />
       <a href=${recordUrl(topic, record, view())}>Permalink</a>
+      ${key?.size > 0 && key.size <= LINKED_KEY_BYTES && html`<a href=${keyUrl(topic, asSearched(key))}>History of this key</a>`}
       ${value && html`
         <a href=${url('/api/value', { topic, partition, offset })}
           download="${topic}-${partition}-${offset}.bin">Download value (${bytes(value.size)})</a>`}

@@ -3,6 +3,7 @@ import { html, useEffect, useLayoutEffect, useRef, useState } from './ui.js';
 import { go, here, parameters } from './address.js';
 import { useAnswer } from './api.js';
 import { fromField, iso, number, plural, second, time, toField, zone } from './format.js';
+import { isHistory, Latest } from './latest.js';
 import { Choice, Field, Problem, Shell } from './parts.js';
 import { Preview, Record } from './record.js';
 import { ColumnChoice } from './record-columns.js';
@@ -39,6 +40,7 @@ export function Records({ topic, summary, held }) {
       ? html`<${Volume} topic=${topic} before=${query.before} onPick=${pick} />`
       : html`<p><button onClick=${() => setCharted(true)}>Show histogram</button></p>`}
     <${SearchForm} query=${query} records=${search.records} onAgain=${search.again} />
+    ${isHistory(query, search.records) && html`<${Latest} key=${location.search + search.records[0]?.offset} query=${query} />`}
     <${Problem} of=${search.problem} />
     ${search.missed.length > 0 && html`<p class="finding warning">Not searched: ${search.missed.join('; ')}.</p>`}
     <div class="buttons progress">

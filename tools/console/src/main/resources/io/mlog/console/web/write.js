@@ -12,6 +12,8 @@ import { mlog, quotedJson } from './shell.js';
 const LONGEST_COMMAND = 4000;
 const SCHEMA_LOOKUP_MS = 10_000;
 const NEW_RECORD = { value: { text: '' }, headers: [] };
+/** A stored record's condition and ID would make its new version fail. */
+const APPLIED_HEADERS = new Set(['mlog.if.offset', 'mlog.id']);
 const SCHEMA_LABELS = {
   key: { schemaLabel: 'Encode JSON key with schema (latest or an ID)', messageLabel: 'Protobuf message of the key' },
   value: { schemaLabel: 'Encode JSON with schema (latest or an ID)', messageLabel: 'Protobuf message' },
@@ -134,7 +136,7 @@ export function WriteRecord({ topic, record = NEW_RECORD, onClose }) {
   const { pending, problem, ...latest } = useTopicSchema(topic, keyDraft.usesTopicSchema || valueDraft.usesTopicSchema);
   const key = resolved(keyDraft, latest.key);
   const value = resolved(valueDraft, latest.value);
-  const [headers, setHeaders] = useState(record.headers.map(header => ({ ...header, value: editable(header.value) })));
+  const [headers, setHeaders] = useState(record.headers.filter(header => !APPLIED_HEADERS.has(header.key)).map(header => ({ ...header, value: editable(header.value) })));
   const [form, field] = useForm({});
   const partition = form.partition ?? (key.unchanged ? record.partition : undefined) ?? '';
   const encoding = { 'key-schema': key.encoding.schema, 'key-message': key.encoding.message, ...value.encoding };
