@@ -3,6 +3,9 @@ package io.mlog.systemtests.readme;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.AdminClient;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.NewRecord;
 import io.mlog.scale.ManualPage;
 import io.mlog.scale.ReleasedInterface;
 import io.mlog.systemtests.harness.Checkout;
@@ -10,6 +13,7 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SharedBroker;
 import io.mlog.systemtests.harness.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -18,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +73,29 @@ final class ReadmeProgramsTest {
     }
 
     @Test
+    @Timeout(180)
+    void theCounterContinuesFromItsLatestValue() throws Exception {
+        String page = ManualPage.at("guides/java-client.md").text();
+        String program = programs(page, "Read and write by key").getFirst();
+        TestBroker broker = SharedBroker.get();
+        try (AdminClient admin = AdminClient.connect(broker.address())) {
+            admin.createTopic(
+                    "counters",
+                    1,
+                    1,
+                    Map.of(
+                            "key.partitioner",
+                            "murmur2",
+                            "key.index",
+                            "true",
+                            "key.conditions",
+                            "true"));
+            admin.produce(new TopicPartition("counters", 0), NewRecord.of("visits", "41"));
+        }
+        assertThat(run(program, broker)).isEqualTo("0: 41\n1: 42\n");
+    }
+
+    @Test
     void theReleasedFragmentsCompileWithThePublishedLibraries() throws IOException {
         ReleasedInterface fragments = new ReleasedInterface("Fragments.java");
         Path source = Files.writeString(dir.resolve(fragments.name()), fragments.text());
@@ -97,7 +125,11 @@ final class ReadmeProgramsTest {
     }
 
     private static List<String> programs(String page) {
-        String section = page.substring(page.indexOf("## Example programs\n")).split("\n## ", 2)[0];
+        return programs(page, "Example programs");
+    }
+
+    private static List<String> programs(String page, String heading) {
+        String section = page.substring(page.indexOf("## " + heading + "\n")).split("\n## ", 2)[0];
         return JAVA_BLOCK.matcher(section).results().map(block -> block.group(1)).toList();
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ports;
+import io.mlog.systemtests.harness.SharedBroker;
 import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,6 +56,28 @@ class TutorialTest {
                         + "```sh\nkill $! && wait && rm -r data log\n```\n";
 
         followOnFreePorts(page, 10, folder);
+    }
+
+    @Test
+    @Timeout(180)
+    void theAccountOfTheKeysGuideIsBuiltAsPrinted(@TempDir Path folder) throws Exception {
+        Tools.requireOrSkip("curl");
+        Tools.requireOrSkip("jq");
+        String address = SharedBroker.get().address();
+        String page =
+                Files.readString(Checkout.root().resolve("docs/guides/keys.md"))
+                                .replaceAll("127\\.0\\.0\\.1:909[24]", address)
+                                .replaceFirst(
+                                        "(?s)```java\n(.*?)```",
+                                        "```sh\ncat > Withdraw.java <<'END'\n$1END\n```")
+                        + "```sh\nrm Withdraw.java\nmlog topic delete accounts\n```\n";
+        String setup =
+                "export MLOG_ADDRS=%s PATH=\"%s:$PATH\" CLASSPATH=$(printf %%s: '%s'/{kafka-clients,slf4j-api}-*.jar)"
+                        .formatted(
+                                address,
+                                Jdks.current().getParent(),
+                                Checkout.root().resolve("dist/lib"));
+        follow(page, 10, folder, setup);
     }
 
     /** The steps for three servers need root, so {@code installations.sh} runs them. */
