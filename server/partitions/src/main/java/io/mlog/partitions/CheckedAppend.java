@@ -31,6 +31,9 @@ final class CheckedAppend {
     /** Each further round needs another write to one of the batch's own keys or IDs. */
     private static final int MAX_ROUNDS = 8;
 
+    /** A search fails if it overlaps a merge of runs, a compaction or a deletion. */
+    private static final int MAX_ATTEMPTS = 3;
+
     private final PartitionWriter writer;
     private final ReplicaState replica;
     private final ProduceCommand command;
@@ -89,15 +92,19 @@ final class CheckedAppend {
         if (index == null) {
             throw retriable("its key index is not built yet; retry");
         }
-        try {
-            KeyReader reader = index.reader(room, budget);
-            long expiryMs = replica.context().deletionClock().limit(replica.nowMs());
-            return new Search(
-                    index,
-                    reader.position(),
-                    check.decide(reader, replica.tiered().startOffset(), expiryMs));
-        } catch (MlogException failure) {
-            throw forProducer(failure);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                KeyReader reader = index.reader(room, budget);
+                long expiryMs = replica.context().deletionClock().limit(replica.nowMs());
+                return new Search(
+                        index,
+                        reader.position(),
+                        check.decide(reader, replica.tiered().startOffset(), expiryMs));
+            } catch (MlogException failure) {
+                if (failure.code() != ErrorCode.OFFSET_NOT_AVAILABLE || attempt == MAX_ATTEMPTS) {
+                    throw forProducer(failure);
+                }
+            }
         }
     }
 

@@ -55,13 +55,17 @@ final class ConcurrentChecksTest extends CheckedTopic implements ValueValidation
 
     /** Appends the record during each of the next reads from the log, as another thread could. */
     private void appendDuringSearch(int times, Put record) {
+        PartitionWriter writer = leader.partition.writer();
+        duringSearch(times, () -> writer.append(writer.leaderEpoch(), batch(record), false));
+    }
+
+    private void duringSearch(int times, Runnable action) {
         AtomicInteger left = new AtomicInteger(times);
         leader.disk
                 .faults()
                 .failReads(file -> {
                     if (file.equals(SEGMENT) && left.getAndDecrement() > 0) {
-                        PartitionWriter writer = leader.partition.writer();
-                        writer.append(writer.leaderEpoch(), batch(record), false);
+                        action.run();
                     }
                     return false;
                 });
@@ -105,6 +109,14 @@ final class ConcurrentChecksTest extends CheckedTopic implements ValueValidation
         appendDuringSearch(1, put("bob", "b"));
 
         assertThat(write(put("ann", "x").ifOffset(0), put("ann", "x").ifOffset(1)).error())
+                .isEqualTo(ErrorCode.CONDITION_FAILED);
+    }
+
+    @Test
+    void aDeletionDuringTheSearchMakesTheKeyAbsentWithoutARetryOfTheProducer() {
+        duringSearch(1, () -> leader.partition.log().advanceLogStart(1));
+
+        assertThat(write(put("ann", "x").ifOffset(0)).error())
                 .isEqualTo(ErrorCode.CONDITION_FAILED);
     }
 
