@@ -4,6 +4,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.ClusterCaller;
 import io.mlog.client.Deadline;
 import io.mlog.model.Acks;
+import io.mlog.model.AppendHeaders;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -107,8 +108,13 @@ final class ReplaySender {
                             ? partition % partitions
                             : topic.partitioner().partition(source.key().toByteArray(), partitions);
         }
+        // With its condition or ID, the record would be rejected or dropped as a duplicate.
+        List<RecordHeader> kept =
+                headers.orElse(List.of()).stream()
+                        .filter(header -> !AppendHeaders.contains(header.key()))
+                        .toList();
         // With its old timestamp, retention could delete the record before a worker receives it.
-        NewRecord record = new NewRecord(source.key(), source.value(), headers.orElse(List.of()));
+        NewRecord record = new NewRecord(source.key(), source.value(), kept);
         return Optional.of(
                 new Job(
                         letter.record().offset(),

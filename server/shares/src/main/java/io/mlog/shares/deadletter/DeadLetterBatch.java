@@ -1,5 +1,6 @@
 package io.mlog.shares.deadletter;
 
+import io.mlog.model.AppendHeaders;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
@@ -199,14 +200,19 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
         }
     }
 
-    /** The broker's headers come last, so a record's own headers cannot override them. */
+    /**
+     * The broker's headers come last, so a record's own headers cannot override them. The
+     * original's condition and ID are left out, because the dead-letter topic may check them.
+     */
     private List<RecordHeader> headers(LogRecord copied) {
         if (!letters.copyHeaders()) {
             return headers();
         }
         List<RecordHeader> all = new ArrayList<>(copied.headers());
+        all.removeIf(header -> AppendHeaders.contains(header.key()));
+        int count = all.size();
         all.addAll(headers());
-        all.add(header("header.count", copied.headers().size()));
+        all.add(header("header.count", count));
         return all;
     }
 

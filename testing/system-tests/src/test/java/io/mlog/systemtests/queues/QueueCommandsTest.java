@@ -38,6 +38,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Creating queues, replaying dead letters and changing offsets, by command and in the console. */
 @Timeout(180)
@@ -124,6 +126,35 @@ final class QueueCommandsTest {
         mlog("queue replay whole --yes").ok();
 
         assertThat(records("whole")).containsExactly(job, empty);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeadLetterAndItsReplayOmitTheConditionAndTheId(boolean copied) throws Exception {
+        String name = "checked-" + copied;
+        mlog("topic create %s --partitions 1 --keyed".formatted(name)).ok();
+        mlog("config --group %s --set errors.deadletterqueue.copy.record.enable=%s"
+                        .formatted(name, copied))
+                .ok();
+        mlog("queue create " + name).ok();
+        RecordHeader trace = header("trace", "1");
+        NewRecord job =
+                new NewRecord(
+                        Bytes.utf8("k"),
+                        Bytes.utf8("v"),
+                        List.of(
+                                header("mlog.id", "j-1"),
+                                trace,
+                                header("mlog.if.offset", "absent")));
+        produce(name, job);
+        reject(name, name, 1);
+
+        mlog("queue replay %s --yes".formatted(name)).ok();
+
+        assertThat(records("dlq." + name).getFirst().headers())
+                .noneMatch(each -> each.key().startsWith("mlog."));
+        assertThat(records(name))
+                .containsExactly(job, new NewRecord(job.key(), job.value(), List.of(trace)));
     }
 
     @Test
