@@ -86,7 +86,8 @@ final class LagLookup {
                 // Refuses on a new leader, which does not know its end yet.
                 logs.find(log.partition(), new OffsetWanted.Latest());
             }
-            if (recordsOnly && (log.stability().isEmpty() || isRemote(log, from))) {
+            boolean allVisible = log.stability().isEmpty() && !logs.deduplicates(at.topic());
+            if (recordsOnly && (allVisible || isRemote(log, from))) {
                 return Optional.of(
                         new DescribeLag.Lag(
                                 at,

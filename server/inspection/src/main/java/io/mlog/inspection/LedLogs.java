@@ -100,6 +100,14 @@ final class LedLogs {
         return image.topic(topic).filter(each -> !image.links().isWritable(each.id())).isPresent();
     }
 
+    /** Whether duplicates can leave offsets without records in the topic. */
+    boolean deduplicates(String topic) {
+        MetadataImage image = services.topics().metadata();
+        return image.topic(topic)
+                .filter(each -> KeySettings.of(image, each).deduplicates())
+                .isPresent();
+    }
+
     private boolean leads(TopicImage topic, int partition) {
         return partition < topic.partitions().size()
                 && topic.partitions().get(partition).leader() == services.broker().brokerId();
