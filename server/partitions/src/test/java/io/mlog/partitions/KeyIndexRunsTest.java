@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -111,6 +113,32 @@ class KeyIndexRunsTest extends IndexedReplicas {
         assertThat(errorOf(lookUp(leader, "k0"))).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
         leader.index();
         assertThat(latest(leader, "k0")).isEqualTo("0:k0=v");
+    }
+
+    @Test
+    void aSteadyStreamOfWritesAndFailingLookupsDoesNotDelayTheRebuildOfARun() throws IOException {
+        longIndexedLog();
+        leader.disk.delete(runFiles(leader).getFirst());
+        leader.crash(Crash.PROCESS);
+        leadAlone(2);
+        write(leader, "a=1");
+        AtomicInteger writes = new AtomicInteger();
+        AtomicBoolean writing = new AtomicBoolean();
+        leader.disk
+                .faults()
+                .duringForce(() -> {
+                    if (!status(leader).isComplete()
+                            && writes.get() < 50
+                            && writing.compareAndSet(false, true)) {
+                        write(leader, "a=" + writes.incrementAndGet());
+                        var _ = lookUp(leader, "k0");
+                        writing.set(false);
+                    }
+                });
+
+        leader.index();
+        assertThat(latest(leader, "k0")).isEqualTo("0:k0=v");
+        assertThat(writes.get()).isBetween(1, 5);
     }
 
     @Test

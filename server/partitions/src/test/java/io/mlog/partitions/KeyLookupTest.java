@@ -19,6 +19,7 @@ import io.mlog.records.Room;
 import io.mlog.services.keys.KeyPage;
 import io.mlog.services.keys.KeyRange;
 import io.mlog.services.keys.KeyService;
+import io.mlog.services.memory.MemoryKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +166,25 @@ class KeyLookupTest extends IndexedReplicas {
 
         assertThat(errorOf(present)).isEqualTo(ErrorCode.NOT_LEADER);
         assertThat(errorOf(absent)).isEqualTo(ErrorCode.NOT_LEADER);
+    }
+
+    @Test
+    void resultsThatWaitForTheirConfirmationDrawOnTheBudget() {
+        leadAlone(1);
+        write(leader, "large=" + "x".repeat(10_000), "small=1");
+        leader.leadership = new CompletableFuture<>();
+        MemoryKind kind = MemoryKind.WAITING_REQUESTS;
+        long others = leader.memory.shareBytes(kind);
+        leader.memory.add(kind, others);
+
+        CompletableFuture<String> admitted = lookUp(leader, "large");
+        assertThat(errorOf(lookUp(leader, "large"))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        CompletableFuture<String> small = lookUp(leader, "small");
+        leader.leadership.complete(null);
+
+        assertThat(admitted.resultNow()).startsWith("0:large=x");
+        assertThat(small).isCompletedWithValue("1:small=1");
+        assertThat(leader.memory.usedBytes(kind)).isEqualTo(others);
     }
 
     @Test

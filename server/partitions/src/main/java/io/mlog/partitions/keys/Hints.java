@@ -4,6 +4,7 @@ import static io.mlog.storage.runs.RunSearch.NONE;
 
 import io.mlog.records.LoopBudget;
 import io.mlog.storage.runs.RunSearch;
+import io.mlog.storage.runs.RunSet;
 import io.mlog.storage.runs.RunView;
 import io.mlog.storage.runs.UnreadableRunException;
 import org.jspecify.annotations.Nullable;
@@ -61,17 +62,21 @@ final class Hints {
 
     private long inRuns(long from, long end, Search search) {
         long neededEnd = Math.min(end, recent.startOffset());
-        RunView view = index.log().local().runs().view();
-        if (view == null
-                || view.generation() != recent.generation()
-                || view.coveredEnd(from) < neededEnd) {
-            throw index.incomplete();
-        }
-        try {
-            return search.in(view);
-        } catch (UnreadableRunException e) {
-            index.log().local().runs().discard(e);
-            throw index.incomplete();
+        RunSet files = index.log().local().runs();
+        while (true) {
+            RunView view = files.view();
+            if (view == null
+                    || view.generation() != recent.generation()
+                    || view.coveredEnd(from) < neededEnd) {
+                throw index.incomplete();
+            }
+            try {
+                return search.in(view);
+            } catch (UnreadableRunException e) {
+                if (files.discard(e)) {
+                    throw index.incomplete();
+                }
+            }
         }
     }
 }

@@ -127,9 +127,14 @@ final class IndexBuilder {
         long committed = Math.min(log.local().logEndOffset(), log.highWatermark());
         long stable = Math.min(committed, log.lastStableOffset());
         CleanerOffset cleaned = log.local().cleaned();
-        Range next = tail(Math.max(start, view.endOffset()), committed);
-        next = next != null ? next : hole(view, start);
-        next = next != null ? next : outdated(view, start, stable, cleaned);
+        Range tail = new Range(Math.max(start, view.endOffset()), committed);
+        dueOffset = tail.from + TAIL_OFFSETS;
+        if (tail.from >= committed) {
+            tailWanted = false;
+        }
+        Range next = isDue(tail) ? tail : hole(view, start);
+        next = next == null && tailWanted && tail.from < committed ? tail : next;
+        next = next == null ? outdated(view, start, stable, cleaned) : next;
         if (next == null) {
             return false;
         }
@@ -142,22 +147,18 @@ final class IndexBuilder {
                 cleaned);
     }
 
-    private @Nullable Range tail(long from, long committed) {
-        dueOffset = from + TAIL_OFFSETS;
-        if (from >= committed) {
-            tailWanted = false;
-            return null;
+    private boolean isDue(Range tail) {
+        if (tail.from >= tail.end) {
+            return false;
         }
         PartitionLog local = log.local();
-        // Compaction and local retention must not have to wait for further records.
-        boolean due =
-                tailWanted
-                        || committed - from >= TAIL_OFFSETS
-                        || !index.isComplete()
-                        || (shared.timer().nowMs() - lastRunMs >= KeyIndexes.TICK_MS
-                                && (from < local.activeBaseOffset()
-                                        || local.estimateBytesFrom(from) >= TAIL_BYTES));
-        return due ? new Range(from, committed) : null;
+        // A closed segment may soon be compacted, or leave the disk.
+        boolean dueSoon =
+                tail.from < local.activeBaseOffset()
+                        || local.estimateBytesFrom(tail.from) >= TAIL_BYTES;
+        return tail.end - tail.from >= TAIL_OFFSETS
+                || !index.isShortTail(tail.from)
+                || (dueSoon && shared.timer().nowMs() - lastRunMs >= KeyIndexes.TICK_MS);
     }
 
     private static @Nullable Range hole(RunView view, long start) {
@@ -214,7 +215,7 @@ final class IndexBuilder {
                             view,
                             new RunRange(range.from, end, lastEpoch, decided, cleaned),
                             extractor.finish());
-            if (end == range.end && end > view.endOffset() && decided) {
+            if (end == range.end && end > view.endOffset()) {
                 tailWanted = false;
             }
         } finally {
@@ -306,7 +307,9 @@ final class IndexBuilder {
                 problem = "";
                 return worked;
             } catch (UnreadableRunException e) {
-                log.local().runs().discard(e);
+                if (!log.local().runs().discard(e)) {
+                    return true;
+                }
                 shared.buildRequest().run();
                 delay();
             } catch (IOException | RuntimeException e) {

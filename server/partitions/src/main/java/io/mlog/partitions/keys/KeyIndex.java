@@ -203,6 +203,7 @@ public final class KeyIndex {
                             runsEnd,
                             shared.memory());
             recent = entries;
+            shared.maintain(this); // Frees them also if the replica has just been deleted.
         }
         entries.dropBelow(runsEnd);
         lastReadMs = shared.timer().nowMs();
@@ -309,7 +310,8 @@ public final class KeyIndex {
                 && log.highWatermark() - covered <= RecentEntries.MAX_ENTRIES;
     }
 
-    private boolean isShortTail(long from) {
+    /** Whether a reader may load the log from this offset on. */
+    boolean isShortTail(long from) {
         return from >= log.local().logStartOffset()
                 && log.local().estimateBytesFrom(from) <= MAX_TAIL_BYTES;
     }

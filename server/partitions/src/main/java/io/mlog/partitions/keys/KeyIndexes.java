@@ -127,7 +127,7 @@ public final class KeyIndexes {
     }
 
     private static boolean needsWork(KeyIndex index) {
-        return index.isEnabled() || index.log().local().runs().mayHaveFiles();
+        return index.isEnabled() || index.isInUse() || index.log().local().runs().mayHaveFiles();
     }
 
     /** Drops the recent entries that are unused, and the oldest ones while memory is short. */

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  * The records may be uncommitted, and this broker may have been replaced as the leader, so report a
  * result only after {@link KeyIndex#confirm}.
  *
- * <p>Use a reader on the thread that created it, and only until that thread creates the next one.
- * Its methods throw what {@link KeyIndex#reader} throws.
+ * <p>Owned by the thread that creates it. Its methods throw what {@link KeyIndex#reader} throws.
  */
 public final class KeyReader {
+    /** The heap of a record or a header beyond its bytes. */
+    private static final int OVERHEAD_BYTES = 128;
+
     private final IndexedLog log;
     private final ReadPosition position;
     private final long startOffset;
@@ -31,6 +33,7 @@ public final class KeyReader {
     private final BatchScan scan;
     private final Room room;
     private long requiredOffset = NONE;
+    private long copiedBytes;
 
     /**
      * The last record of a term that is not aborted.
@@ -155,8 +158,10 @@ public final class KeyReader {
     /** Copies a record that is part of the result. */
     LogRecord copy(LogRecord record) {
         require(record.offset());
+        copiedBytes += OVERHEAD_BYTES;
         List<RecordHeader> headers = new ArrayList<>(record.headers().size());
         for (RecordHeader header : record.headers()) {
+            copiedBytes += OVERHEAD_BYTES + header.key().length();
             headers.add(new RecordHeader(header.key(), copy(header.value())));
         }
         return new LogRecord(
@@ -172,7 +177,13 @@ public final class KeyReader {
             return null;
         }
         room.take(bytes.remaining());
+        copiedBytes += bytes.remaining();
         return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+    }
+
+    /** The heap of all copies so far. */
+    long copiedBytes() {
+        return copiedBytes;
     }
 
     /** The number of retained entries with one of the reserved {@link SortKeys}. */

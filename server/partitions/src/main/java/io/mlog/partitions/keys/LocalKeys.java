@@ -10,6 +10,8 @@ import io.mlog.records.Room;
 import io.mlog.services.keys.KeyPage;
 import io.mlog.services.keys.KeyRange;
 import io.mlog.services.keys.KeyService;
+import io.mlog.services.memory.MemoryBudget;
+import io.mlog.services.memory.MemoryKind;
 import io.mlog.services.memory.WorkMemory;
 import io.mlog.services.runtime.Retry;
 import java.nio.ByteBuffer;
@@ -30,6 +32,10 @@ public final class LocalKeys implements KeyService {
 
     private static final long DOWNLOAD_WAIT_MS = 10_000;
     private static final long MEMORY_WAIT_MS = 5000;
+
+    /** A smaller result may wait for its confirmation even if the budget is used up. */
+    private static final long UNCOUNTED_BYTES = 2048;
+
     private static final Retry RETRY = new Retry(2, 100);
 
     private final Function<TopicPartition, @Nullable KeyIndex> indexes;
@@ -98,7 +104,7 @@ public final class LocalKeys implements KeyService {
         }
     }
 
-    private record Result<T>(T value, ReadPosition position, long requiredOffset) {}
+    private record Result<T>(T value, ReadPosition position, long requiredOffset, long heapBytes) {}
 
     /** One call of the service, with all its attempts. */
     private final class Read<T> {
@@ -155,7 +161,8 @@ public final class LocalKeys implements KeyService {
         private Result<T> attempt(Room room, @Nullable LoopBudget budget) {
             KeyReader reader = index.reader(room, budget);
             T value = query.apply(reader);
-            return new Result<>(value, reader.position(), reader.requiredOffset());
+            return new Result<>(
+                    value, reader.position(), reader.requiredOffset(), reader.copiedBytes());
         }
 
         private boolean shouldRetry(@Nullable Throwable failure, long elapsedMs) {
@@ -165,8 +172,21 @@ public final class LocalKeys implements KeyService {
         }
 
         private CompletableFuture<T> confirmed(Result<T> result) {
-            return index.confirm(result.position, result.requiredOffset)
-                    .thenApply(_ -> result.value);
+            CompletableFuture<Void> valid = index.confirm(result.position, result.requiredOffset);
+            MemoryBudget memory = index.shared().memory();
+            if (!valid.isDone() && result.heapBytes > UNCOUNTED_BYTES) {
+                if (memory.isAbove(MemoryKind.WAITING_REQUESTS, 1)) {
+                    return CompletableFuture.failedFuture(
+                            new MlogException(
+                                    ErrorCode.REQUEST_TIMED_OUT,
+                                    "the memory for waiting requests is used up; retry later"));
+                }
+                memory.add(MemoryKind.WAITING_REQUESTS, result.heapBytes);
+                valid =
+                        valid.whenComplete((_, _) ->
+                                memory.add(MemoryKind.WAITING_REQUESTS, -result.heapBytes));
+            }
+            return valid.thenApply(_ -> result.value);
         }
     }
 }

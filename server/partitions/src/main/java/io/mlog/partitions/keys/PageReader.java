@@ -5,7 +5,6 @@ import static io.mlog.storage.runs.RunSearch.NONE;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.LogRecord;
-import io.mlog.records.RecordHeader;
 import io.mlog.records.RecordReader;
 import io.mlog.services.keys.KeyPage;
 import io.mlog.services.keys.KeyRange;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of a key's history or of the current values. The work of a page is bounded,
@@ -25,14 +23,10 @@ final class PageReader {
     private static final int MAX_STEPS = 4096;
     private static final long MAX_READ_BYTES = 16 << 20;
 
-    /** The heap of a record or a header beyond its bytes. */
-    private static final int OVERHEAD_BYTES = 64;
-
     private final KeyReader reader;
     private final KeyRange range;
     private final List<LogRecord> records = new ArrayList<>();
     private int taken;
-    private long takenBytes;
     private int steps;
 
     /** The offsets that remain to be read. */
@@ -187,19 +181,11 @@ final class PageReader {
     }
 
     private boolean isFull() {
-        return taken >= range.maxRecords() || takenBytes >= range.maxBytes();
+        return taken >= range.maxRecords() || reader.copiedBytes() >= range.maxBytes();
     }
 
     private LogRecord take(LogRecord record) {
         taken++;
-        takenBytes += OVERHEAD_BYTES + length(record.key()) + length(record.value());
-        for (RecordHeader header : record.headers()) {
-            takenBytes += OVERHEAD_BYTES + header.key().length() + length(header.value());
-        }
         return reader.copy(record);
-    }
-
-    private static long length(@Nullable ByteBuffer bytes) {
-        return bytes == null ? 0 : bytes.remaining();
     }
 }

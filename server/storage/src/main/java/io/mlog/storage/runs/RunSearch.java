@@ -8,19 +8,26 @@ import org.jspecify.annotations.Nullable;
  * Finds the entries of one sort key in runs. A search interpolates, so it reads about two blocks of
  * a run of hashes. It bisects if the keys are not evenly distributed, as around a hot key.
  *
- * <p>Owned by one thread, which must use only one instance at a time: all instances of a thread
- * share a buffer.
+ * <p>Owned by the thread that creates it.
  */
 public final class RunSearch {
     /** The result for a sort key that has no entry in the range. */
     public static final long NONE = -1;
 
     private static final int INTERPOLATIONS = 4;
-    private static final ThreadLocal<ByteBuffer> BLOCKS =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(Run.BLOCK_BYTES));
+    private static final ThreadLocal<SharedBlock> BLOCKS =
+            ThreadLocal.withInitial(SharedBlock::new);
+
+    /** The buffer of all searches of one thread. */
+    private static final class SharedBlock {
+        final ByteBuffer bytes = ByteBuffer.allocateDirect(Run.BLOCK_BYTES);
+        long loads;
+    }
 
     private final @Nullable LoopBudget budget;
-    private final ByteBuffer block = BLOCKS.get();
+    private final SharedBlock shared = BLOCKS.get();
+    private final ByteBuffer block = shared.bytes;
+    private long ownLoad;
     private @Nullable Run loadedRun;
     private long loadedBlock;
 
@@ -126,8 +133,9 @@ public final class RunSearch {
     }
 
     private void load(Run run, long number) throws UnreadableRunException {
-        if (!run.equals(loadedRun) || number != loadedBlock) {
+        if (!run.equals(loadedRun) || number != loadedBlock || ownLoad != shared.loads) {
             loadedRun = null;
+            ownLoad = ++shared.loads;
             run.read(number, block.clear(), budget);
             loadedRun = run;
             loadedBlock = number;

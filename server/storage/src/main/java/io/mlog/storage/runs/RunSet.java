@@ -259,14 +259,19 @@ public final class RunSet {
         }
     }
 
-    /** Deletes a run that cannot be read, unless the failure says nothing about its file. */
-    public synchronized void discard(UnreadableRunException unreadable) {
+    /**
+     * Deletes a run that cannot be read, unless only file descriptors are lacking.
+     *
+     * @return false if the run had left the view, so that the read can be repeated at once
+     */
+    public synchronized boolean discard(UnreadableRunException unreadable) {
         RunView before = view;
         Run run = unreadable.run();
-        if (before == null
-                || !before.uses(run)
-                || unreadable.failure() instanceof NoDescriptorException) {
-            return;
+        if (before == null || !before.uses(run)) {
+            return false;
+        }
+        if (unreadable.failure() instanceof NoDescriptorException) {
+            return true;
         }
         LOG.warn("deleting a run, which is rebuilt from the log: {}", unreadable.getMessage());
         try {
@@ -274,6 +279,7 @@ public final class RunSet {
         } catch (IOException e) {
             LOG.warn("cannot delete {}: {}", run.path(), e.toString());
         }
+        return true;
     }
 
     /** Deletes all runs, because the log needs none. */
