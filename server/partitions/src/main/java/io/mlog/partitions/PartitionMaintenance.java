@@ -79,6 +79,11 @@ public final class PartitionMaintenance implements FlushTarget {
     }
 
     @Override
+    public long pendingBytes() {
+        return replica.log().pendingBytes();
+    }
+
+    @Override
     public @Nullable JournaledFlush addTo(JournalRound round) {
         if (!usesJournal()) {
             return null;

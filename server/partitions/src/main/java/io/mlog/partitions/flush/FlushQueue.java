@@ -16,6 +16,8 @@ final class FlushQueue {
 
     private int next;
 
+    private boolean waiting; // guarded by this
+
     synchronized void add(FlushTarget target) {
         added.add(target);
         notifyAll();
@@ -31,6 +33,11 @@ final class FlushQueue {
         notifyAll();
     }
 
+    /** Whether the journal's thread sleeps, and nothing has woken it. */
+    synchronized boolean isIdle() {
+        return waiting && added.isEmpty();
+    }
+
     synchronized int size() {
         return taken.size() - next + added.size();
     }
@@ -41,9 +48,11 @@ final class FlushQueue {
             synchronized (this) {
                 taken.clear(); // An idle thread must not keep deleted partitions.
                 next = 0;
+                waiting = true;
                 while (added.isEmpty()) {
                     wait();
                 }
+                waiting = false;
                 takeOver();
             }
         }

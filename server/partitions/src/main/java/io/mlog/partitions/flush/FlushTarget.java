@@ -29,6 +29,11 @@ public interface FlushTarget extends Prefetchable {
         return null;
     }
 
+    /** About how many appended bytes a flush would make durable. Any thread. */
+    default long pendingBytes() {
+        return 0;
+    }
+
     /** The target's scheduling state; only the flusher uses it. */
     FlushTicket ticket();
 }

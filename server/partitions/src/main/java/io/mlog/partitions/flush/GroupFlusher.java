@@ -65,7 +65,7 @@ public final class GroupFlusher implements Flusher {
     }
 
     /** Adds a target whose ticket has become QUEUED. */
-    private void add(FlushTarget target) {
+    void add(FlushTarget target) {
         queue.add(new Job(target, null));
     }
 

@@ -28,7 +28,7 @@ public final class JournalFlusher implements Flusher {
             Journal journal, int fileThreads, FlushMeter meter, Consumer<Throwable> fatal) {
         this.journal = journal;
         this.meter = meter;
-        this.segmentFlusher = new GroupFlusher(fileThreads, meter, queue::add, fatal);
+        this.segmentFlusher = new GroupFlusher(fileThreads, meter, this::add, fatal);
         this.thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -45,13 +45,28 @@ public final class JournalFlusher implements Flusher {
     @Override
     public void schedule(FlushTarget target) {
         if (target.ticket().want()) {
-            queue.add(target);
+            add(target);
         }
     }
 
     @Override
     public void scheduleAll(List<FlushTarget> targets) {
-        queue.addWanted(targets);
+        if (targets.size() == 1) {
+            schedule(targets.getFirst());
+        } else {
+            queue.addWanted(targets);
+        }
+    }
+
+    /** Does not wake the journal's thread for a target that the thread would only pass on. */
+    private void add(FlushTarget target) {
+        if (target.pendingBytes() > JournalRound.BYPASS_BYTES_PER_LOG
+                && queue.isIdle()
+                && journal.hasRoom()) {
+            segmentFlusher.add(target);
+        } else {
+            queue.add(target);
+        }
     }
 
     private void work() throws InterruptedException {

@@ -45,6 +45,7 @@ class JournalFlusherTest {
         private final Semaphore flushed = new Semaphore(0);
         private final Semaphore separateBegun = new Semaphore(0);
         private final AtomicInteger separate = new AtomicInteger();
+        private final AtomicInteger offeredRounds = new AtomicInteger();
         private boolean journaled = true;
         private CompletableFuture<Void> mayEnd = CompletableFuture.completedFuture(null);
 
@@ -88,7 +89,13 @@ class JournalFlusherTest {
         }
 
         @Override
+        public long pendingBytes() {
+            return log.pendingBytes();
+        }
+
+        @Override
         public @Nullable JournaledFlush addTo(JournalRound round) {
+            offeredRounds.incrementAndGet();
             Runnable durable = log.addTo(round, () -> {});
             if (durable == null) {
                 return null;
@@ -167,6 +174,23 @@ class JournalFlusherTest {
 
         assertThat(checkpointer.step(0)).isEqualTo(JournalCheckpointer.IDLE);
         assertThat(directory.journal().isPresent()).isFalse();
+    }
+
+    @Test
+    void largeAppendsToOnePartitionDoNotWakeTheJournalsThread() throws Exception {
+        createJournal();
+        Target target = new Target();
+
+        for (int i = 0; i < 50; i++) {
+            target.produce(64 << 10).awaitDurable();
+        }
+
+        // The first appends can arrive before the thread sleeps.
+        assertThat(target.offeredRounds).hasValueLessThan(50);
+        assertThat(target.log.pendingBytes()).isZero();
+        int separateBefore = target.separate.get();
+        target.produce(10).awaitDurable();
+        assertThat(target.separate).hasValue(separateBefore);
     }
 
     @Test

@@ -34,7 +34,11 @@ final class DirectIo {
 
     /** Opens an existing file for writes of whole blocks. */
     static FileChannel openIfSupported(Path file) throws IOException {
-        FileChannel direct = DIRECT == null ? null : tryOpen(file, DIRECT);
+        return openIfSupported(file, DIRECT);
+    }
+
+    static FileChannel openIfSupported(Path file, @Nullable OpenOption option) throws IOException {
+        FileChannel direct = option == null ? null : tryOpen(file, option);
         return direct != null ? direct : FileChannel.open(file, READ, WRITE);
     }
 

@@ -23,7 +23,7 @@ public final class JournalRound {
      * A separate fsync of a log costs about as much as writing this many bytes a second time. The
      * limit grows with the number of waiting logs, because their fsyncs would queue up.
      */
-    private static final int BYPASS_BYTES_PER_LOG = 32 << 10;
+    public static final int BYPASS_BYTES_PER_LOG = 32 << 10;
 
     private final Journal journal;
     private final JournalRing ring;

@@ -69,6 +69,13 @@ final class JournalLink implements JournaledLog {
         return entries != null && entries.offset() > segments.offset() ? entries : segments;
     }
 
+    int pendingBytes() {
+        LogPosition from = durable();
+        Segment active = log.segments().active();
+        int end = active.end().position();
+        return active.baseOffset() == from.segmentBase() ? end - from.position() : end;
+    }
+
     /**
      * Appends to the active segment without writing to its file. Only the log's writer calls it.
      *

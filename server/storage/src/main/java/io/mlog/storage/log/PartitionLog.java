@@ -709,6 +709,11 @@ public final class PartitionLog {
         return journal.addTo(round, whenFlushFails);
     }
 
+    /** The bytes of the active segment that are not durable yet. Any thread. */
+    public int pendingBytes() {
+        return journal.pendingBytes();
+    }
+
     // ---- maintenance
 
     /**
