@@ -60,7 +60,7 @@ final class PartitionSender {
         this.caller = caller;
         this.ids = ids;
         this.buffered = buffered;
-        this.recordBuffer = new RecordBuffer(config, caller.clock());
+        this.recordBuffer = new RecordBuffer(config, topic::maxBatchBytes, caller.clock());
         this.queue =
                 new PartitionSendQueue(config.idempotent(), config.maxInFlight(), caller.backoff());
     }

@@ -23,13 +23,15 @@ final class RecordBuffer {
     private static final int RECORD_MEMORY_BYTES = 100;
 
     private final ProducerConfig config;
+    private final LongSupplier topicBatchBytes;
     private final LongSupplier clock;
     private final ArrayDeque<OutgoingBatch> batches = new ArrayDeque<>();
     private boolean lastIsOpen;
     private boolean closed;
 
-    RecordBuffer(ProducerConfig config, LongSupplier clock) {
+    RecordBuffer(ProducerConfig config, LongSupplier topicBatchBytes, LongSupplier clock) {
         this.config = config;
+        this.topicBatchBytes = topicBatchBytes;
         this.clock = clock;
     }
 
@@ -56,8 +58,9 @@ final class RecordBuffer {
             return Optional.empty();
         }
         int recordBytes = sizeBytes + RECORD_OVERHEAD_BYTES;
+        long maxBytes = Math.min(config.maxBatchBytes(), topicBatchBytes.getAsLong());
         boolean first = !lastIsOpen;
-        if (lastIsOpen && batches.getLast().bytes() + recordBytes > config.maxBatchBytes()) {
+        if (lastIsOpen && batches.getLast().bytes() + recordBytes > maxBytes) {
             first = true;
         }
         if (first) {
@@ -74,7 +77,7 @@ final class RecordBuffer {
         }
         boolean full =
                 batch.count() >= config.maxBatchRecords()
-                        || batch.bytes() >= config.maxBatchBytes();
+                        || batch.bytes() >= maxBytes;
         lastIsOpen = !full;
         return Optional.of(new Added(acknowledgement, first || full));
     }

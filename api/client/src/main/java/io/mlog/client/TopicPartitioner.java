@@ -30,6 +30,7 @@ final class TopicPartitioner {
     private volatile List<PartitionSender> known = List.of();
     private volatile long knownAtNanos;
     private volatile KeyPartitioner configured = KeyPartitioner.ANY;
+    private volatile long maxBatchBytes = Long.MAX_VALUE;
     private KeyPartitioner hash = KeyPartitioner.MURMUR2;
 
     /** The description that applies once the records are rerouted. */
@@ -52,6 +53,8 @@ final class TopicPartitioner {
     synchronized void learn(DescribeTopic.Response description, long nowNanos) {
         knownAtNanos = nowNanos;
         configured = description.partitioner();
+        // The size of a record in a batch is only estimated.
+        maxBatchBytes = description.maxBatchBytes().orElse(Long.MAX_VALUE) / 2;
         boolean movesKeys =
                 hashOf(description) != hash || description.partitions().size() > known.size();
         if (movesKeys && description.partitioner() != KeyPartitioner.ANY && !known.isEmpty()) {
@@ -118,6 +121,11 @@ final class TopicPartitioner {
     /** The topic's {@code key.partitioner}. */
     KeyPartitioner configured() {
         return configured;
+    }
+
+    /** The size up to which a batch safely stays within the topic's limit. */
+    long maxBatchBytes() {
+        return maxBatchBytes;
     }
 
     long knownAtNanos() {

@@ -71,6 +71,20 @@ public final class DescribeTopic {
         public KeyPartitioner partitioner() {
             return keyPartitioner.map(KeyPartitioner::of).orElse(KeyPartitioner.ANY);
         }
+
+        /**
+         * The topic's {@code max.message.bytes}; empty if the caller may not read its configs.
+         *
+         * @hidden For mlog's own modules.
+         */
+        public OptionalLong maxBatchBytes() {
+            for (Config config : configs) {
+                if (config.name().equals("max.message.bytes") && config.value().isPresent()) {
+                    return OptionalLong.of(Long.parseLong(config.value().get()));
+                }
+            }
+            return OptionalLong.empty();
+        }
     }
 
     /**

@@ -15,12 +15,7 @@ record TopicLayout(
                 topic.topic(),
                 topic.topicId(),
                 topic.partitions().size(),
-                topic.configs().stream()
-                        .filter(config -> config.name().equals("max.message.bytes"))
-                        .flatMap(config -> config.value().stream())
-                        .mapToLong(Long::parseLong)
-                        .findFirst()
-                        .orElse(DEFAULT_BATCH_BYTES),
+                topic.maxBatchBytes().orElse(DEFAULT_BATCH_BYTES),
                 topic.partitioner());
     }
 
