@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  *     always off with acks NONE
  * @param linger how long an incomplete batch waits for more records
  * @param maxBatchRecords the maximum number of records in a batch
- * @param maxBatchBytes the maximum size of a batch. A producer that may read the topic's configs also keeps a batch below {@code max.message.bytes}. A larger record is sent in its own batch
+ * @param maxBatchBytes the maximum size of a batch. A producer that may read the topic's configs
+ *     also keeps a batch below {@code max.message.bytes}. A larger record is sent in its own batch
  * @param maxInFlight the maximum number of in-flight batches per partition, 1 to {@value
  *     #MOST_IN_FLIGHT}; always 1 without {@code idempotent}, to preserve order
  * @param bufferBytes the maximum size of all unacknowledged records, counting 100 bytes of overhead

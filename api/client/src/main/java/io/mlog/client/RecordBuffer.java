@@ -75,9 +75,7 @@ final class RecordBuffer {
         if (pinned) {
             batch.pinLast();
         }
-        boolean full =
-                batch.count() >= config.maxBatchRecords()
-                        || batch.bytes() >= maxBytes;
+        boolean full = batch.count() >= config.maxBatchRecords() || batch.bytes() >= maxBytes;
         lastIsOpen = !full;
         return Optional.of(new Added(acknowledgement, first || full));
     }

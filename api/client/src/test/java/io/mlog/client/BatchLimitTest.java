@@ -35,14 +35,16 @@ final class BatchLimitTest {
                         .linger(Duration.ofSeconds(20))
                         .build();
         try (ProducerClient producer = ProducerClient.connect(config)) {
-            var stored = producer.send("t", Collections.nCopies(200, NewRecord.of("x".repeat(500))));
+            var stored =
+                    producer.send("t", Collections.nCopies(200, NewRecord.of("x".repeat(500))));
             producer.flush();
             assertThat(stored.join()).hasSize(200);
         }
 
         assertThat(broker.received(ProduceBatch.Request.class))
                 .hasSizeLessThan(20)
-                .allSatisfy(batch -> assertThat(batch.records()).hasSizeLessThan(LIMIT_BYTES / 500));
+                .allSatisfy(
+                        batch -> assertThat(batch.records()).hasSizeLessThan(LIMIT_BYTES / 500));
     }
 
     private Verdict withLimit(RpcRequest<?> request) {

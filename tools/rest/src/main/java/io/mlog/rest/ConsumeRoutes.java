@@ -23,7 +23,7 @@ final class ConsumeRoutes {
     static final long DEFAULT_LIMIT = 100;
 
     /** A page ends with the record that exceeds this size. */
-    static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 3 << 19;
 
     /** Longer than the request timeout: the first step reports an unavailable partition. */
     private static final Duration FIRST_PATIENCE = Duration.ofMinutes(1);

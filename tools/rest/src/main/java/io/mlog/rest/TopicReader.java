@@ -118,12 +118,13 @@ final class TopicReader {
             }
         }
         // The leader reads and verifies a whole batch for each fetch of a part of it.
-        boolean isBulk = isBulk(ends, out);
-        int fetchBytes = isBulk ? out.bytesLeft() : SMALL_FETCH_BYTES;
+        // A third of the output is left for the names and escapes of JSON.
+        int fetchBytes =
+                Math.max(SMALL_FETCH_BYTES, isBulk(ends, out) ? out.bytesLeft() / 3 * 2 : 0);
         memory.forRead(
                 session.caller(),
                 topic.maxBatchBytes(),
-                isBulk ? (long) RECORD_COPIES * fetchBytes : 0,
+                (long) RECORD_COPIES * fetchBytes,
                 lease -> {
                     // Responses may have piled up during the wait for the lease.
                     RestMemory.awaitRoomForRecords(session.caller());
@@ -186,6 +187,9 @@ final class TopicReader {
                     client -> hasConditions ? search(client, turn) : copy(session, client, turn))) {
                 ends.remove(index);
                 behind.clear(index);
+            }
+            if (fetchBytes > SMALL_FETCH_BYTES && out.bytesLeft() < fetchBytes) {
+                return; // The next page begins with a whole batch.
             }
         }
     }
