@@ -16,6 +16,9 @@ public final class AppendHeaders {
     /** The caller's ID of the record. A partition stores each ID once within the topic's window. */
     public static final String ID = "mlog.id";
 
+    /** The largest offset in a condition, which has at most 18 digits. */
+    public static final long MAX_OFFSET = 999_999_999_999_999_999L;
+
     /** The maximum length of an ID. */
     public static final int MAX_ID_BYTES = 256;
 

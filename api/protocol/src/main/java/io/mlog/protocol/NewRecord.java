@@ -63,7 +63,9 @@ public record NewRecord(
      * {@code key.conditions}.
      */
     public NewRecord ifOffset(long offset) {
-        Range.check("offset", offset, 0, Long.MAX_VALUE);
+        Range.check(
+                offset >= 0 && offset <= AppendHeaders.MAX_OFFSET,
+                "the condition has the offset " + offset + ", which no record can have");
         return with(AppendHeaders.IF_OFFSET, Bytes.utf8(Long.toString(offset)));
     }
 

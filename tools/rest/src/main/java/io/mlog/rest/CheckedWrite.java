@@ -2,6 +2,7 @@ package io.mlog.rest;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.mlog.model.AppendHeaders;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
@@ -24,7 +25,7 @@ record CheckedWrite(Preconditions conditions, Optional<String> id) {
     private static final int MAX_ATTEMPTS = 20;
 
     /** No record has this offset. */
-    private static final long NEVER = Long.MAX_VALUE;
+    private static final long NEVER = AppendHeaders.MAX_OFFSET;
 
     static CheckedWrite of(Map<String, String> headers) {
         List<String> ids =

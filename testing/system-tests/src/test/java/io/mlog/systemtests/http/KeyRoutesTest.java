@@ -12,7 +12,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
-import io.mlog.systemtests.harness.SharedBroker;
+import io.mlog.systemtests.harness.TestBroker;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,13 +40,26 @@ final class KeyRoutesTest {
                     "deduplication.window.ms", "3600000",
                     "message.timestamp.type", "LogAppendTime");
 
-    private final String address = SharedBroker.get().address();
+    private static TestBroker broker;
+
+    private final String address = broker.address();
     @AutoClose private final AdminClient admin = AdminClient.connect(address);
     @AutoClose private final HttpClient http = HttpClient.newHttpClient();
     private final Web web = Web.of(http, address);
     @TempDir private Path directory;
 
-    KeyRoutesTest() throws Exception {}
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        broker = TestBroker.in(data);
+        broker.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        try (TestBroker stopped = broker) {
+            assertThat(stopped.output()).doesNotContain("ERROR");
+        }
+    }
 
     @Test
     void aKeyIsCreatedChangedAndDeletedUnderItsEntityTag() throws Exception {
@@ -114,6 +129,22 @@ final class KeyRoutesTest {
             assertThat(client.currentValues("odd-keys").map(record -> record.key()))
                     .containsExactlyInAnyOrderElementsOf(byPath.values());
         }
+    }
+
+    @Test
+    void aValueIsEncodedAndDecodedWithItsSchemaOnRequest() throws Exception {
+        String ann = keyed("typed-keys") + "ann";
+        admin.schemas()
+                .call(
+                        "POST",
+                        "/subjects/typed-keys-value/versions",
+                        "{\"schema\":\"\\\"int\\\"\"}");
+        web.send("PUT", ann + "?schema=latest", "5").expect(200);
+
+        assertThat(web.get(ann).expect(200).header("Content-Type"))
+                .isEqualTo("application/octet-stream");
+        assertThat(web.get(ann + "?decode").expect(200).body()).isEqualTo("5");
+        assertThat(mlog("", "get", "typed-keys", "ann", "--decode").ok().out()).isEqualTo("5\n");
     }
 
     @Test
