@@ -189,7 +189,7 @@ final class RecordViews {
     record Latest(boolean indexed, int partition, OptionalLong offset) {}
 
     static Latest latest(Visit visit, Query query) {
-        Bytes key = filter(query).key().orElseThrow(() -> Query.refusal("the key is missing"));
+        Bytes key = filter(query).key().orElse(Bytes.EMPTY);
         var request =
                 new LookUpKey.Request(
                         query.text("topic"),

@@ -105,6 +105,35 @@ final class ResendTest {
     }
 
     @Test
+    void aKeyedRecordIsResentWithoutItsChecksAndBecomesTheLatestOfItsHistory() throws Exception {
+        admin.createTopic(
+                "accounts",
+                1,
+                1,
+                Map.of(
+                        "key.partitioner",
+                        "murmur2",
+                        "key.index",
+                        "true",
+                        "key.conditions",
+                        "true"));
+        TopicPartition keyed = new TopicPartition("accounts", 0);
+        admin.produce(keyed, NewRecord.of("a/b c", "opened").ifAbsent());
+        admin.produce(keyed, NewRecord.of("other", "x"));
+
+        edit(keyed).fill("Value", "paid").press("Produce").play("closed");
+        browser.see("partition 0, offset 2")
+                .follow("History of this key")
+                .see("Latest record")
+                .see("Search complete: 2 matches")
+                .see("partition 0, offset 2")
+                .accessible();
+
+        admin.produce(keyed, NewRecord.tombstone(Bytes.utf8("a/b c")));
+        browser.press("Search").see("This key has no value").see("Search complete: 3 matches");
+    }
+
+    @Test
     void onlyAnotherKeySelectsAnotherPartition() throws Exception {
         admin.createTopic("plain", PARTITIONS, 1, Map.of());
         TopicPartition ofBob = partitionOf("plain", Bytes.utf8("bob"));
