@@ -165,14 +165,15 @@ class KeyIndexRunsTest extends IndexedReplicas {
         all(1, 1, 1, 1, 2);
         write(leader, "a=1");
         second.catchUpWith(leader);
-        all(1, 2, 1, 1);
+        leadAlone(2);
         write(leader, "lost=1");
         writeRuns(leader);
+        assertThat(leader.partition.log().runs().view().endOffset()).isEqualTo(2);
 
-        nodes.forEach(node -> node.image(2, 2, 3, 1, 2));
+        nodes.forEach(node -> node.image(2, 3, 3, 1, 2));
         write(second, "b=1");
         leader.catchUpWith(second);
-        leader.image(1, 3, 4, 1, 1);
+        leadAlone(4);
 
         assertThat(latest(leader, "b")).isEqualTo("1:b=1");
         assertThat(latest(leader, "lost")).isEqualTo("absent");
