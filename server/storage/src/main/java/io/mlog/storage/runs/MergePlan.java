@@ -44,8 +44,9 @@ public final class MergePlan {
                 long entries = Math.max(MIN_ENTRIES, slice.run().header().entries());
                 sum += entries;
                 largest = Math.max(largest, entries);
+                // The largest run grows threefold or more, and ninefold in a wide merge.
                 if (last - first + 1 >= minRuns
-                        && 4 * sum >= 3 * minRuns * largest
+                        && 4 * sum >= 3L * minRuns * largest
                         && sum < bestEntries) {
                     best = slices.subList(first, last + 1);
                     bestEntries = sum;
