@@ -4,7 +4,6 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.LookUpKey;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -132,22 +131,21 @@ public final class KeyClient implements AutoCloseable {
             long fromOffset,
             int endPartition) {
         var first = Optional.of(new LookUpKey.Page(fromOffset, OptionalLong.empty(), PAGE_RECORDS));
-        Function<LookUpKey.Response, Optional<LookUpKey.Request>> following =
+        Function<LookUpKey.Response, Optional<LookUpKey.Response>> following =
                 page -> {
                     int next = page.partition() + (page.next().isPresent() ? 0 : 1);
+                    if (page.next().isEmpty() && next >= endPartition) {
+                        return Optional.empty();
+                    }
+                    Optional<LookUpKey.Page> range = page.next().or(() -> first);
                     return Optional.of(
-                                    new LookUpKey.Request(
-                                            topic,
-                                            OptionalInt.of(next),
-                                            key,
-                                            page.next().or(() -> first)))
-                            .filter(_ -> page.next().isPresent() || next < endPartition);
+                            send(new LookUpKey.Request(topic, OptionalInt.of(next), key, range)));
                 };
         return Stream.iterate(
-                        send(new LookUpKey.Request(topic, partition, key, first)),
-                        Objects::nonNull,
-                        page -> following.apply(page).map(this::send).orElse(null))
-                .flatMap(page -> records(topic, page));
+                        Optional.of(send(new LookUpKey.Request(topic, partition, key, first))),
+                        Optional::isPresent,
+                        page -> page.flatMap(following))
+                .flatMap(page -> records(topic, page.orElseThrow()));
     }
 
     private LookUpKey.Response send(LookUpKey.Request request) {

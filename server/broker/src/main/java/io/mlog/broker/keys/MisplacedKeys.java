@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,8 +113,8 @@ public final class MisplacedKeys implements Feature, KeyPlacementService {
                 topic.partitions().stream()
                         .map(PartitionImage::leader)
                         .distinct()
-                        .filter(image.brokers()::containsKey)
-                        .map(leader -> countAt(image.brokers().get(leader), topic.name()))
+                        .flatMap(leader -> Stream.ofNullable(image.brokers().get(leader)))
+                        .map(leader -> countAt(leader, topic.name()))
                         .toList();
         return all(responses)
                 .thenApply(

@@ -100,7 +100,7 @@ final class SecureRecordRoutesTest {
     }
 
     @Test
-    void aLookupOrAConditionNeedsThePermissionToRead() throws Exception {
+    void aLookupOrAConditionNeedsThePermissionToReadAndALookupIsThrottled() throws Exception {
         admin.createTopic(
                 "keyed",
                 1,
@@ -124,7 +124,11 @@ final class SecureRecordRoutesTest {
 
         admin.alterAcls(List.of(acl("dana", Operation.READ, "keyed")), List.of());
         assertThat(dana.get(key).expect(200).body()).isEqualTo("1");
-        dana.send("DELETE", key, "", "If-Match", "*").expect(200);
+        dana.send("PUT", key, "x".repeat(50_000), "If-Match", "*").expect(200);
+
+        QuotaEntity entity = new QuotaEntity(Optional.of("dana"), Optional.empty());
+        admin.alterQuota(entity, Map.of(QuotaKey.CONSUMER_BYTE_RATE, 100_000.0), List.of());
+        repeatUntilThrottled(() -> dana.get(key));
     }
 
     static Stream<String> releasedRoutes() {
