@@ -35,6 +35,8 @@ final class HeldUpgradeTest {
 
             Await.eventually(() -> findings(clients).contains("UPGRADE_HELD"));
             assertThat(hasVersion(cluster, MetadataLevel.OLDEST)).isTrue();
+            assertThat(clients.run("topic", "create", "accounts", "--keyed").err())
+                    .contains("needs metadata version 13");
 
             clients.mlog("cluster", "finish-upgrade");
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.clients.KafkaPrograms;
 import io.mlog.systemtests.harness.ApacheKafka;
@@ -23,9 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.TransactionCoordinatorFencedException;
 import org.junit.jupiter.api.AfterAll;
@@ -116,6 +120,37 @@ class RollbackToKafkaTest {
             assertThat(rollBack(mlog).ok().out()).contains("nothing to roll back");
             assertThat(old.committed(topic)).containsValue(900L);
         }
+    }
+
+    @Test
+    void aTopicBecomesKeyedBeforeItsCutoverAndReturnsWithoutTheChecks() throws Exception {
+        kafka.createTopic(topic, 1);
+        kafka.produce(topic, 0, 10);
+        mlog.link(topic, kafka, topic);
+        mlog.awaitCopy(kafka, topic);
+        mlog.mlog("topic", "alter", topic, "--keyed", "--yes").ok();
+        kafka.admin()
+                .incrementalAlterConfigs(
+                        Map.of(
+                                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                                List.of(
+                                        new AlterConfigOp(
+                                                new ConfigEntry("segment.ms", "77777777"),
+                                                AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+
+        mlog.mlog("link", "cutover", topic, "--yes").ok();
+        assertThat(mlog.mlog("topic", "describe", topic).ok().out())
+                .contains("77777777", "LogAppendTime");
+        RollbackToMlogTest.writeTwice(
+                mlog, topic, NewRecord.of("7", "new").ifOffset(7).withId("a"));
+        assertThat(mlog.mlog("get", topic, "7", "--history").ok().out()).isEqualTo("7\nnew\n");
+
+        assertThat(mlog.mlog("link", "rollback", topic).out()).contains("has no lookups by key");
+        rollBack(mlog).ok();
+        assertThat(kafka.read(topic, READ_COMMITTED)).hasSize(11);
+        assertThat(kafka.ends(topic)).isEqualTo(mlog.ends(topic));
     }
 
     /** Sends the last filler again, as an earlier and as a later attempt would. */

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.ProducerClient;
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -113,6 +115,33 @@ class RollbackToMlogTest {
         assertThat(primary.read(topic, READ_COMMITTED)).hasSize(110);
         assertThat(primary.mlog("link", "list").ok().out()).doesNotContain("rollback-");
         assertThat(link("rollback").ok().out()).contains("nothing to roll back");
+    }
+
+    @Test
+    void lookupsConditionsAndIdsMoveWithAKeyedTopicAndBack() throws Exception {
+        primary.mlog("topic", "create", topic, "--partitions", "3", "--keyed").ok();
+        long first = writeTwice(primary, topic, NewRecord.of("ann", "1").ifAbsent().withId("a"));
+        standby.link(topic, primary, topic);
+        assertThat(standby.awaitOutput("1", "get", topic, "ann")).isEqualTo("1\n");
+
+        link("cutover").ok();
+        assertThat(writeTwice(standby, topic, NewRecord.of("ann", "1").withId("a")))
+                .isEqualTo(first);
+        NewRecord update = NewRecord.of("ann", "2").ifOffset(first).withId("b");
+        long second = writeTwice(standby, topic, update);
+
+        link("rollback").ok();
+        assertThat(primary.mlog("get", topic, "ann", "--history").ok().out()).isEqualTo("1\n2\n");
+        assertThat(writeTwice(primary, topic, update)).isEqualTo(second);
+    }
+
+    /** Returns the offset of a record with an ID. The repetition leaves an empty offset. */
+    static long writeTwice(Site site, String topic, NewRecord record) {
+        try (ProducerClient producer = ProducerClient.connect(site.address().split(",", -1))) {
+            long offset = producer.send(topic, record).join().offset();
+            assertThat(producer.send(topic, record).join().offset()).isEqualTo(offset);
+            return offset;
+        }
     }
 
     /** The pause keeps the link from reading the offsets between the two commits. */
