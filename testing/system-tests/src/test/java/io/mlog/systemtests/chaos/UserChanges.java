@@ -82,6 +82,7 @@ record UserChanges(UserState state) {
 
     /** Limits a topic that has no limit, by time or by size. */
     void shortenRetention(UserTopic topic) {
+        endDeduplication(topic);
         topic.shortenedAt = state.diskFaults.get();
         topic.shortened = true;
         topic.returnedAt = OptionalLong.empty();
@@ -102,8 +103,18 @@ record UserChanges(UserState state) {
     }
 
     void compact(UserTopic topic) {
+        endDeduplication(topic);
         topic.ledgers.forEach(ledger -> ledger.compacted = true);
         alter(topic, "cleanup.policy=compact,delete");
+    }
+
+    /** The window would keep every record from retention and compaction. */
+    private void endDeduplication(UserTopic topic) {
+        if (topic.deduplicates) {
+            topic.deduplicates = false;
+            topic.withIds.clear();
+            alter(topic, "deduplication.window.ms=0");
+        }
     }
 
     void tier(UserTopic topic) {

@@ -26,6 +26,7 @@ final class UserJob implements Job {
     final UserReads reads;
     final UserChanges changes;
     final UserDeletions deletions;
+    private final UserKeys keys;
     private final List<Operation> operations;
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
     private final Lock lock = new ReentrantLock(true);
@@ -48,6 +49,7 @@ final class UserJob implements Job {
         reads = new UserReads(state, writes);
         changes = new UserChanges(state);
         deletions = new UserDeletions(state, writes, reads, changes);
+        keys = new UserKeys(state, writes);
         operations = operations();
         thread = new Repeater("the user", Duration.ofMillis(150), () -> locked(this::operate));
     }
@@ -55,6 +57,7 @@ final class UserJob implements Job {
     private List<Operation> operations() {
         Predicate<UserTopic> any = _ -> true;
         Predicate<UserTopic> unlimited = topic -> !topic.isLimited();
+        Predicate<UserTopic> indexed = topic -> topic.indexed;
         return List.of(
                 onLive("write", 20, any, writes::write),
                 onLive("write in a transaction", 16, any, writes::writeInTransaction),
@@ -73,11 +76,22 @@ final class UserJob implements Job {
                 onLive("reset a group", 2, unlimited, reads::resetGroup),
                 onLive("work", 1, UserTopic::hasRequiredRecords, reads::work),
                 onLive("reset a queue", 1, topic -> topic.queue.isPresent(), reads::resetQueue),
+                onLive("index", 2, indexed.negate(), keys::index),
+                onLive(
+                        "deduplicate",
+                        3,
+                        indexed.and(unlimited).and(topic -> !topic.deduplicates),
+                        keys::deduplicate),
+                onLive("get", 8, indexed, keys::get),
+                onLive("read the latest values", 3, indexed, keys::readLatest),
+                onLive("write conditionally", 7, indexed, keys::writeConditionally),
+                onLive("repeat an ID", 4, topic -> !topic.withIds.isEmpty(), keys::repeat),
                 onLive("create", 2, _ -> hasRoom(), _ -> createTopic()),
                 onLive(
                         "add a partition",
                         1,
-                        topic -> topic.ledgers.size() < UserChanges.MAX_PARTITIONS,
+                        topic ->
+                                !topic.indexed && topic.ledgers.size() < UserChanges.MAX_PARTITIONS,
                         changes::addPartition),
                 onLive("shorten a retention", 1, unlimited, changes::shortenRetention),
                 onLive(
@@ -132,7 +146,11 @@ final class UserJob implements Job {
     }
 
     UserTopic createTopic() {
-        return changes.create("topic-" + state.next());
+        UserTopic topic = changes.create("topic-" + state.next());
+        if (state.random.nextInt(3) == 0) {
+            keys.index(topic);
+        }
+        return topic;
     }
 
     void backUp() {
@@ -233,6 +251,12 @@ final class UserJob implements Job {
     void checkEverything() {
         writes.endTransaction(true);
         state.live.forEach(reads::verify);
+        for (UserTopic topic : state.live) {
+            if (topic.indexed) {
+                keys.readLatest(topic);
+                keys.repeat(topic);
+            }
+        }
         new UserClaims(state).check();
     }
 

@@ -1,5 +1,8 @@
 package io.mlog.systemtests.chaos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mlog.model.KeyPartitioner;
 import io.mlog.model.TopicId;
 import io.mlog.systemtests.chaos.Ledger.Removal;
 import io.mlog.systemtests.chaos.Ledger.Sent;
@@ -23,6 +26,15 @@ final class UserTopic {
     boolean shortened;
 
     boolean tiered;
+
+    /** Whether it has a partitioner, the key index and conditions. */
+    boolean indexed;
+
+    boolean hasMisplacedRecords;
+    boolean deduplicates;
+
+    /** The records whose IDs the topic has deduplicated ever since they were written. */
+    final List<Sent> withIds = new ArrayList<>();
 
     /** Whether an undeletion has named a loss, after which the offsets have a gap. */
     boolean hasLostItsEnd;
@@ -50,6 +62,13 @@ final class UserTopic {
             ledger.compacted = isCompacted();
             ledgers.add(ledger);
         }
+    }
+
+    /** The partition to which the user now writes the key with this number. */
+    int partitionOf(int key) {
+        return indexed
+                ? KeyPartitioner.MURMUR2.partition(("k" + key).getBytes(UTF_8), ledgers.size())
+                : key % ledgers.size();
     }
 
     List<TopicPartition> partitions() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * operations. The producers also create deleted topics again, when they refresh their metadata.
  */
 final class UserWrites implements AutoCloseable {
-    private static final int KEYS = 40;
+    static final int KEYS = 40;
     private static final int MAX_RECORDS = 60;
 
     private final UserState state;
@@ -40,6 +40,14 @@ final class UserWrites implements AutoCloseable {
 
     static long idOf(byte[] value) {
         return Long.parseLong(new String(value, UTF_8));
+    }
+
+    static String valueOf(Sent sent) {
+        return "%0200d".formatted(sent.id);
+    }
+
+    boolean isOpen(Outcome outcome) {
+        return outcome.equals(open);
     }
 
     boolean isInTransaction() {
@@ -135,10 +143,10 @@ final class UserWrites implements AutoCloseable {
     private Pending sendOne(
             KafkaProducer<byte[], byte[]> producer, UserTopic topic, Outcome outcome) {
         int key = state.random.nextInt(KEYS);
-        int partition = key % topic.ledgers.size();
+        int partition = topic.partitionOf(key);
         Sent sent =
                 topic.ledgers.get(partition).send(state.next(), "k" + key, state.nowMs(), outcome);
-        byte[] value = "%0200d".formatted(sent.id).getBytes(UTF_8);
+        byte[] value = valueOf(sent).getBytes(UTF_8);
         var record =
                 new ProducerRecord<>(
                         topic.name, partition, sent.timestamp, sent.key.getBytes(UTF_8), value);
