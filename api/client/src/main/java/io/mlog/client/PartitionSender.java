@@ -302,7 +302,8 @@ final class PartitionSender {
         switch (error.code()) {
             case DUPLICATE_SEQUENCE_NUMBER ->
                     acknowledged(batch, Acknowledged.UNKNOWN_OFFSET, List.of());
-            case CONDITION_FAILED, ID_REUSED -> settle(queue.conflicted(batch, problem));
+            case CONDITION_FAILED, ID_REUSED, MISPLACED_KEYS ->
+                    settle(queue.conflicted(batch, problem));
             case INVALID_CONFIG ->
                     settle(
                             batch.isChecked() && !batch.outcomeUnknown()

@@ -221,7 +221,7 @@ public enum ErrorCode {
     ID_REUSED(87, false),
     /**
      * The topic has records outside the partitions of their keys, so a lookup by key needs a
-     * partition.
+     * partition, and a record with a condition is rejected.
      */
     MISPLACED_KEYS(42, false);
 

@@ -165,6 +165,7 @@ final class BrokerStart {
     private final CompletableFuture<LazyRegistry> registry = new CompletableFuture<>();
 
     private final CompletableFuture<RetentionFloors> floors = new CompletableFuture<>();
+    private final CompletableFuture<MisplacedKeys> misplaced = new CompletableFuture<>();
 
     /**
      * The environment of a broker's start.
@@ -317,6 +318,7 @@ final class BrokerStart {
                         member.registration(), reconciler, previews, producerIds, reserve);
         metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
         afterServices(features, broker, services);
+        misplaced.complete(features.service(MisplacedKeys.class));
         features.service(SecondCluster.class)
                 .awaitOwnCluster(given.readiness(), given.whenRejoining());
         return new RunningBroker(
@@ -512,6 +514,7 @@ final class BrokerStart {
         metrics.add(records.checkMetrics());
         var _ = registry.thenAccept(records::validateBy);
         var _ = registry.thenAccept(records::authorizeBy);
+        var _ = misplaced.thenAccept(keys -> records.placeBy(keys::requirePlacedForCondition));
         var _ = floors.thenAccept(records::eraseBy);
         IsrMember self = member.registration().identity().asIsrMember();
         MetadataLog log = member.registration().log();

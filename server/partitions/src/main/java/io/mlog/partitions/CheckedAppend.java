@@ -1,6 +1,5 @@
 package io.mlog.partitions;
 
-import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.conditions.AppendCheck;
@@ -19,6 +18,7 @@ import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,11 +68,17 @@ final class CheckedAppend {
      */
     void run(
             ByteBuffer batch,
-            KeySettings settings,
+            CheckedAppends.Checks checks,
             Room room,
             Room searchRoom,
             @Nullable LoopBudget budget) {
-        AppendCheck check = new AppendCheck(batch, settings, command.strict(), room);
+        AppendCheck check =
+                new AppendCheck(
+                        batch,
+                        checks.settings(),
+                        obstacle(checks.placed()),
+                        command.strict(),
+                        room);
         BadRecord malformed = check.malformed();
         if (malformed != null) {
             operation.settle(
@@ -85,6 +91,22 @@ final class CheckedAppend {
             }
         }
         throw retriable("other producers keep writing the same keys or IDs; retry");
+    }
+
+    /** A misplaced record could be the last one of a key, and would not be found. */
+    private @Nullable MlogException obstacle(CompletableFuture<Void> placed) {
+        if (!placed.isCompletedExceptionally()) {
+            return null;
+        }
+        return MlogException.causeOf(placed.exceptionNow()) instanceof MlogException known
+                        && known.code() == ErrorCode.MISPLACED_KEYS
+                ? new MlogException(
+                        ErrorCode.MISPLACED_KEYS,
+                        "topic %s has records outside the partitions of their keys, so a condition cannot be checked: remove those records, or copy the records to a new topic; see 'mlog why topic %1$s'"
+                                .formatted(replica.name().topic()))
+                : new MlogException(
+                        ErrorCode.NOT_ENOUGH_REPLICAS,
+                        "it is not known yet whether every key is in its partition, because a partition of the topic is offline or its key index is incomplete; retry");
     }
 
     private Search search(AppendCheck check, Room room, @Nullable LoopBudget budget) {

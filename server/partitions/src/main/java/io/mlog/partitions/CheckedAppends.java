@@ -14,13 +14,31 @@ import io.mlog.services.metrics.MetricSource;
 import io.mlog.services.metrics.Samples;
 import io.mlog.services.records.ProduceCommand;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the batches that need a {@link CheckedAppend}, and counts their outcomes. Any thread. */
 final class CheckedAppends implements MetricSource {
+    private static final CompletableFuture<Void> PLACED = CompletableFuture.completedFuture(null);
+
     final LongAdder conditionsMet = new LongAdder();
     final LongAdder conditionsFailed = new LongAdder();
     final LongAdder duplicates = new LongAdder();
+
+    private volatile Function<String, CompletableFuture<Void>> placement = _ -> PLACED;
+
+    /**
+     * What a batch is checked against.
+     *
+     * @param placed fails unless all records of the topic are in the partitions of their keys
+     */
+    record Checks(KeySettings settings, CompletableFuture<Void> placed) {}
+
+    void placeBy(Function<String, CompletableFuture<Void>> check) {
+        placement = check;
+    }
 
     /** Whether the topic checks conditions or IDs. */
     static boolean areEnabled(KeySettings settings) {
@@ -28,11 +46,11 @@ final class CheckedAppends implements MetricSource {
     }
 
     /**
-     * Whether the batch has a header that its topic checks.
+     * Null unless the batch has a header that its topic checks.
      *
      * @throws MlogException if the producer must not send such a batch
      */
-    static boolean isNeeded(
+    @Nullable Checks select(
             AppendHeaderScan found,
             KeySettings settings,
             ProduceCommand command,
@@ -51,7 +69,7 @@ final class CheckedAppends implements MetricSource {
             throw unchecked(topic, "IDs", AppendHeaders.ID, TopicConfigs.DEDUPLICATION_WINDOW_MS);
         }
         if (!conditional && !identified) {
-            return false;
+            return null;
         }
         String header = conditional ? AppendHeaders.IF_OFFSET : AppendHeaders.ID;
         ByteBuffer batch = part.batches();
@@ -75,7 +93,7 @@ final class CheckedAppends implements MetricSource {
         if (topic.equals(command.caller().schemasTopic())) {
             throw invalid(topic, header, "is not allowed in the topic of the schema registry");
         }
-        return true;
+        return new Checks(settings, conditional ? placement.apply(topic) : PLACED);
     }
 
     private static MlogException unchecked(

@@ -60,6 +60,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +112,14 @@ public final class LocalRecords implements RecordService {
     /** Sets the validator for the records of topics with {@code schema.validation}. */
     public void validateBy(ValueValidation validator) {
         validation = validator;
+    }
+
+    /**
+     * Sets the check that precedes each condition. Its result fails with MISPLACED_KEYS if a key of
+     * the topic can be in several partitions, and with another error while that is unknown.
+     */
+    public void placeBy(Function<String, CompletableFuture<Void>> placement) {
+        checkedAppends.placeBy(placement);
     }
 
     /** The metrics of conditions and deduplication. */
@@ -167,28 +176,21 @@ public final class LocalRecords implements RecordService {
             AppendHeaderScan headers =
                     topicChecks || command.strict() ? new AppendHeaderScan() : null;
             Optional<BadRecords> bad = check(part, partition, headers, arrivalMs, workMemory);
-            boolean checked =
-                    headers != null && CheckedAppends.isNeeded(headers, keys, command, part);
+            CheckedAppends.Checks checks =
+                    headers == null ? null : checkedAppends.select(headers, keys, command, part);
             RegistryWrites authorizer = registryAuthorizerFor(part, command.caller());
             if (bad.isPresent()) {
                 partition.writer().countRejection(bad.get());
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
             } else if (authorizer == null
-                    && !checked
+                    && checks == null
                     && partition.settings().topic().validation() == TopicSettings.Validation.OFF
                     && !(topicChecks && validated.isWaiting(part.partition(), part.batches()))) {
                 ByteBuffer batches = compressed(part.batches(), partition.settings(), workMemory);
                 append(command, part.partition(), batches, index, operation, partition, ANY_OFFSET);
             } else {
                 validate(
-                        command,
-                        part,
-                        index,
-                        operation,
-                        partition,
-                        workMemory,
-                        authorizer,
-                        checked ? keys : null);
+                        command, part, index, operation, partition, workMemory, authorizer, checks);
             }
         } catch (MlogException rejection) {
             if (found != null
@@ -245,7 +247,7 @@ public final class LocalRecords implements RecordService {
             Partition partition,
             Room workMemory,
             @Nullable RegistryWrites authorizer,
-            @Nullable KeySettings checks) {
+            CheckedAppends.@Nullable Checks checks) {
         TopicSettings.Validation mode = partition.settings().topic().validation();
         ValueValidation validator = mode == TopicSettings.Validation.OFF ? null : validation;
         if (validation == null && (mode != TopicSettings.Validation.OFF || authorizer != null)) {
@@ -297,6 +299,11 @@ public final class LocalRecords implements RecordService {
                                             searchMemory,
                                             held ? null : operation.budget());
                         }
+                    }
+
+                    @Override
+                    public @Nullable CompletableFuture<?> prerequisite() {
+                        return checks == null ? null : checks.placed();
                     }
 
                     @Override

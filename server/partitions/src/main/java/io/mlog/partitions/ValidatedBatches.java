@@ -57,6 +57,9 @@ final class ValidatedBatches {
          */
         void valid(ByteBuffer batches, Room room, boolean held);
 
+        /** What must have ended, in any way, before {@link #valid} is called. */
+        @Nullable CompletableFuture<?> prerequisite();
+
         /** Whether {@link #valid} may block on the disk once the batches have waited. */
         boolean searches();
 
@@ -125,7 +128,10 @@ final class ValidatedBatches {
             next.invalid(verdict.bad().get());
             return;
         }
-        if (verdict.decided() && !isWaiting(partition, batches)) {
+        CompletableFuture<?> prerequisite = next.prerequisite();
+        if (verdict.decided()
+                && (prerequisite == null || prerequisite.isDone())
+                && !isWaiting(partition, batches)) {
             try {
                 next.valid(batches, room, false);
                 return;
@@ -177,9 +183,14 @@ final class ValidatedBatches {
                         new CompletableFuture<>(),
                         next);
         boolean first = hold(line, held);
+        CompletableFuture<?> prerequisite = next.prerequisite();
         var _ =
                 CompletableFuture.completedFuture(held.batches)
                         .thenCompose(check)
+                        .thenCompose(bad ->
+                                prerequisite == null
+                                        ? CompletableFuture.completedFuture(bad)
+                                        : prerequisite.handle((_, _) -> bad))
                         .handle((bad, failure) ->
                                 failure == null
                                         ? held.result.complete(bad)

@@ -146,6 +146,21 @@ final class ConcurrentChecksTest extends CheckedTopic implements ValueValidation
     }
 
     @Test
+    void aConditionAndTheBatchesAfterItWaitUntilTheTopicIsKnownToHaveNoMisplacedRecords() {
+        CompletableFuture<Void> placed = new CompletableFuture<>();
+        leader.records.placeBy(_ -> placed);
+        send(leader, batch(7, 0, put("bob", "b").ifAbsent()));
+        send(leader, batch(7, 1, put("bob", "c")));
+        runScans();
+        assertThat(leader.logEnd()).isOne();
+
+        placed.complete(null);
+        runScans();
+
+        assertThat(leader.log()).containsExactly("0=a", "1=b", "2=c");
+    }
+
+    @Test
     void aFullQueueOfScansIsRetriable() throws IOException {
         leader.disk.evict(SEGMENT);
         leader.scans =

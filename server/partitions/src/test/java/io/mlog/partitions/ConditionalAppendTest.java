@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -258,6 +259,22 @@ final class ConditionalAppendTest extends CheckedTopic {
 
         leader.index();
         assertConflict(write(put("ann", "x").ifAbsent()), 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MISPLACED_KEYS, MISPLACED_KEYS", "OFFSET_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS"})
+    void misplacedRecordsRejectAConditionButNotARetry(ErrorCode placement, ErrorCode expected) {
+        write(leader, batch(7, 0, put("ann", "a").ifAbsent()));
+        Put withId = put("bob", "b").ifAbsent().id("1");
+        write(withId);
+        leader.records.placeBy(
+                _ -> CompletableFuture.failedFuture(new MlogException(placement, "")));
+
+        assertThat(write(put("cid", "x").ifAbsent()).error()).isEqualTo(expected);
+
+        assertThat(offsetOf(write(leader, batch(7, 0, put("ann", "a").ifAbsent())))).isZero();
+        assertThat(offsetOf(write(withId))).isOne();
+        assertThat(offsetOf(write(put("cid", "c").id("2")))).isEqualTo(2);
     }
 
     @Test

@@ -96,6 +96,15 @@ public final class MisplacedKeys implements Feature, KeyPlacementService {
         return check.result;
     }
 
+    /** As {@link #requirePlaced}, before a condition. A single partition has every key. */
+    public CompletableFuture<Void> requirePlacedForCondition(String topic) {
+        return topics.metadata()
+                .topic(topic)
+                .filter(found -> found.partitions().size() > 1)
+                .map(this::requirePlaced)
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
     private boolean isValid(Check check, MetadataImage image) {
         return check.appliesTo(image)
                 && !check.result.isCompletedExceptionally()

@@ -3,6 +3,7 @@ package io.mlog.partitions.conditions;
 import io.mlog.core.metadata.image.KeySettings;
 import io.mlog.model.AppendHeaders;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.partitions.conditions.TermSearches.Stored;
 import io.mlog.partitions.conditions.Verdict.Duplicate;
 import io.mlog.partitions.conditions.Verdict.Rejection;
@@ -37,6 +38,7 @@ public final class AppendCheck {
     private final TermSearches ids = new TermSearches(Term::id);
     private final TermSearches keys = new TermSearches(Term::key);
     private final long windowMs;
+    private final @Nullable MlogException obstacle;
     private final boolean strict;
     private @Nullable BadRecord malformed;
     private int conditions;
@@ -47,10 +49,17 @@ public final class AppendCheck {
     /**
      * Reads the batch at the buffer's position, which has passed {@link RecordsCheck}.
      *
+     * @param obstacle why no condition can be checked; null if they can
      * @param strict whether an ID that a different record has rejects the batch
      * @param room the memory of the records stays taken from it
      */
-    public AppendCheck(ByteBuffer batch, KeySettings settings, boolean strict, Room room) {
+    public AppendCheck(
+            ByteBuffer batch,
+            KeySettings settings,
+            @Nullable MlogException obstacle,
+            boolean strict,
+            Room room) {
+        this.obstacle = obstacle;
         this.windowMs = settings.deduplicationWindowMs();
         this.strict = strict;
         try (RecordReader reader =
@@ -179,6 +188,10 @@ public final class AppendCheck {
         }
 
         private @Nullable Rejection conflict(int index, CheckedRecord record, ByteBuffer key) {
+            if (obstacle != null) {
+                return new Rejection(
+                        obstacle.code(), index, obstacle.reason(), OptionalLong.empty(), -1);
+            }
             Stored stored = keys.find(reader, key, record, startOffset);
             if (stored != null && stored.open()) {
                 return inOpenTransaction(index, "key", stored);

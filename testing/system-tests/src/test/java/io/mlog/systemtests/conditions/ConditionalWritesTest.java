@@ -2,9 +2,14 @@ package io.mlog.systemtests.conditions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.AppendHeaders;
+import io.mlog.model.KeyPartitioner;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.NewRecord;
 import io.mlog.scale.Scale;
 import io.mlog.systemtests.conditions.CheckedWriter.Write;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -28,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,6 +126,29 @@ final class ConditionalWritesTest {
             assertThat(librdkafka.finish() + sum(writers)).isOne();
         }
         assertThat(values("claims")).filteredOn(value -> !value.isEmpty()).hasSize(1);
+    }
+
+    @Test
+    void aConditionIsRejectedUntilTheMisplacedRecordOnAnotherBrokerIsDeleted() throws Exception {
+        run(mlog("topic", "create", "older", "--partitions", "2"));
+        int wrong = 1 - KeyPartitioner.MURMUR2.partition("ann".getBytes(UTF_8), 2);
+        Write open = new Write("older", "ann", "new", AppendHeaders.ABSENT, null);
+        try (AdminClient admin = AdminClient.connect(cluster.node(1).address());
+                CheckedWriter kafka = new CheckedWriter.Kafka(addresses, true);
+                CheckedWriter http = new HttpWriter(addresses)) {
+            admin.produce(new TopicPartition("older", wrong), NewRecord.of("ann", "old"));
+            run(mlog("topic", "alter", "older", "--keyed"));
+            cluster.awaitConverged();
+
+            assertThatThrownBy(() -> kafka.write(open))
+                    .cause()
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("outside the partitions of their keys");
+            assertThatThrownBy(() -> http.write(open)).hasMessageContaining("MISPLACED_KEYS");
+
+            admin.deleteRecords(new TopicPartition("older", wrong), 1);
+            assertThat(kafka.write(open)).isTrue();
+        }
     }
 
     @Test
