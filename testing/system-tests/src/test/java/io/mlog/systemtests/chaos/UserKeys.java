@@ -81,7 +81,10 @@ record UserKeys(UserState state, UserWrites writes) {
         }
     }
 
-    /** Each key first gets a write whose condition is outdated, and then the right one. */
+    /**
+     * Each key first gets a write whose condition is outdated, and then the right one. A topic with
+     * misplaced records rejects all conditions, so its writes have at most an ID.
+     */
     void writeConditionally(UserTopic topic) throws InterruptedException {
         writes.endTransaction(true);
         for (int left = 1 + state.random.nextInt(MAX_CONDITIONAL_WRITES); left > 0; left--) {
@@ -91,6 +94,12 @@ record UserKeys(UserState state, UserWrites writes) {
             String key = "k" + number;
             long offset = latest(topic, partition, key).map(Found::offset).orElse(-1L);
             state.log("writing %s at offset %d of %s".formatted(key, offset, topic.name));
+
+            if (topic.hasMisplacedRecords) {
+                Sent plain = ledger.send(state.next(), key, state.nowMs(), new Outcome());
+                write(topic, ledger, plain, record(plain));
+                continue;
+            }
 
             Sent outdated = neverStored(ledger, key);
             long wrong = offset > 0 ? offset - 1 : 1L << 50;
@@ -154,7 +163,8 @@ record UserKeys(UserState state, UserWrites writes) {
         state.log("repeating %s in %s".formatted(sent, topic.name));
         // The empty batch of a duplicate counts for retention.bytes.
         topic.ledgers.forEach(ledger -> neverStored(ledger, sent.key));
-        NewRecord record = record(sent).ifAbsent().withId("id-" + sent.id);
+        NewRecord again = record(sent).withId("id-" + sent.id);
+        NewRecord record = topic.hasMisplacedRecords ? again : again.ifAbsent();
         Optional<Acknowledged> result =
                 state.retry("a repetition in " + topic, () -> send(topic, record));
         assertThat(result.filter(Acknowledged::duplicate).map(Acknowledged::offset))
