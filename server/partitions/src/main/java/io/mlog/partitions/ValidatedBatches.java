@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class ValidatedBatches {
     private static final int BUDGET_DIVISOR = 20;
 
+    /** Many producers can keep a shared line from ever ending, and other reads need the thread. */
+    private static final int SEARCHES_PER_TURN = 32;
+
     private final MemoryBudget memory;
     private final long maxBytes;
     private final Executor scans;
@@ -196,7 +199,7 @@ final class ValidatedBatches {
                                         ? held.result.complete(bad)
                                         : held.result.completeExceptionally(failure));
         if (first) {
-            work(line, held, null, false);
+            work(line, held, null, 0);
         }
     }
 
@@ -205,20 +208,21 @@ final class ValidatedBatches {
      *
      * @param earlier why an earlier batch of an idempotent producer must be sent again; the batches
      *     behind it must not overtake it
-     * @param mayBlock whether this is a scan thread
+     * @param searches how many batches may search on this thread; 0 unless it is a scan thread
      */
     private void work(
-            Line line, @Nullable Held first, @Nullable MlogException earlier, boolean mayBlock) {
+            Line line, @Nullable Held first, @Nullable MlogException earlier, int searches) {
+        int searchesLeft = searches;
         MlogException failure = earlier;
         for (Held held = first; held != null; held = next(line)) {
             if (!held.result.isDone()) {
                 Held waiting = held;
                 MlogException before = failure;
-                var _ = held.result.whenComplete((_, _) -> work(line, waiting, before, false));
+                var _ = held.result.whenComplete((_, _) -> work(line, waiting, before, 0));
                 return;
             }
             MlogException own = failure;
-            if (own == null && held.next.searches() && !mayBlock) {
+            if (own == null && held.next.searches() && searchesLeft-- <= 0) {
                 own = handOff(line, held);
                 if (own == null) {
                     return;
@@ -239,7 +243,7 @@ final class ValidatedBatches {
     /** Continues the line on a scan thread. Returns the failure if there is no room for that. */
     private @Nullable MlogException handOff(Line line, Held first) {
         try {
-            scans.execute(() -> work(line, first, null, true));
+            scans.execute(() -> work(line, first, null, SEARCHES_PER_TURN));
             return null;
         } catch (RejectedExecutionException full) {
             return new MlogException(

@@ -161,6 +161,20 @@ final class ConcurrentChecksTest extends CheckedTopic implements ValueValidation
     }
 
     @Test
+    void aLongLineLetsOtherWorkUseItsScanThread() throws IOException {
+        leader.disk.evict(SEGMENT);
+        for (int offset = 0; offset < 100; offset++) {
+            send(leader, batch(put("ann", "b").ifOffset(offset)));
+        }
+
+        scans.remove().run();
+        assertThat(leader.logEnd()).isBetween(2L, 100L);
+
+        runScans();
+        assertThat(leader.logEnd()).isEqualTo(101);
+    }
+
+    @Test
     void aFullQueueOfScansIsRetriable() throws IOException {
         leader.disk.evict(SEGMENT);
         leader.scans =
