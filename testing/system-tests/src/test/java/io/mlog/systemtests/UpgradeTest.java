@@ -149,6 +149,7 @@ class UpgradeTest {
                                         .acks(Acks.NONE)
                                         .build())) {
             broker.program(released.bin("server")).start();
+            rejectsConditionsAndLookups(broker, "new-client", folder.resolve("value"));
             exchangeLines(Launch.bin("mlog"), broker, "new-client", lines);
             assertThat(broker.stop()).isZero();
 
@@ -162,6 +163,27 @@ class UpgradeTest {
             broker.program(released.bin("server")).start();
             sendAndAwait(unacknowledged, broker, "rolled back");
         }
+    }
+
+    /** The previous release would store the record, and ignore its condition. */
+    private static void rejectsConditionsAndLookups(BrokerProcess broker, String topic, Path value)
+            throws Exception {
+        Launch produce =
+                Launch.bin(
+                        "mlog",
+                        "produce",
+                        topic,
+                        "--key",
+                        "k",
+                        "--if-absent",
+                        "-b",
+                        broker.address());
+        var written = Commands.run(LIMIT, produce.from(Files.writeString(value, "v\n")));
+        assertThat(written.exit()).isOne();
+        assertThat(written.err()).contains("--keyed");
+        var read =
+                Commands.run(LIMIT, Launch.bin("mlog", "get", topic, "k", "-b", broker.address()));
+        assertThat(read.exit()).as("not the code of an absent key").isEqualTo(3);
     }
 
     private static void exchangeLines(Launch mlog, BrokerProcess broker, String topic, Path lines)
