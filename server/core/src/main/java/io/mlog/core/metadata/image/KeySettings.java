@@ -4,6 +4,7 @@ import io.mlog.model.KeyPartitioner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * How a topic is read and written by key. Only a topic's own configs enable these features.
@@ -29,6 +30,8 @@ public record KeySettings(
                     TopicConfigs.KEY_CONDITIONS,
                     TopicConfigs.DEDUPLICATION_WINDOW_MS);
 
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+
     /** The settings in effect. An earlier metadata version stores these configs without effect. */
     public static KeySettings of(MetadataImage image, TopicImage topic) {
         return image.level() < MetadataLevel.KEYED_TOPICS ? NONE : of(topic.configs());
@@ -53,7 +56,7 @@ public record KeySettings(
     }
 
     private static boolean isNumber(String value) {
-        return value.matches("\\d{1,18}");
+        return NUMBER.matcher(value).matches();
     }
 
     /** Whether the leader rejects a key that belongs to another partition. */
