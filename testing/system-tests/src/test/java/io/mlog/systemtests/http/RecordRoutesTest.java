@@ -205,6 +205,36 @@ final class RecordRoutesTest {
     }
 
     @Test
+    void pagesThatEndByTheirSizeReturnEveryRecordOnceAndChangeThePartition() throws Exception {
+        admin.createTopic("bulk", 2, 1, Map.of());
+        List<String> values =
+                IntStream.range(0, 6000)
+                        .mapToObj(i -> "{\"id\":" + i + ",\"note\":\"" + "x".repeat(1000) + "\"}")
+                        .toList();
+        for (int from = 0; from < values.size(); from += 1000) {
+            web.post(
+                            records("bulk", "key-field=id&input=lines"),
+                            String.join("\n", values.subList(from, from + 1000)))
+                    .expect(200);
+        }
+
+        List<String> read = new ArrayList<>();
+        List<Integer> firstPartitions = new ArrayList<>();
+        String from = "start";
+        for (boolean caughtUp = false; !caughtUp; ) {
+            Web.Reply page = web.get(records("bulk", "limit=10000&from=" + from)).expect(200);
+            assertThat(page.body().length()).isLessThan(1600 << 10);
+            read.addAll(page.values());
+            firstPartitions.add(page.records().getFirst().path("partition").asInt());
+            from = page.header("Mlog-Next");
+            caughtUp = Boolean.parseBoolean(page.header("Mlog-Caught-Up"));
+        }
+
+        assertThat(read.stream().sorted()).isEqualTo(values.stream().sorted().toList());
+        assertThat(firstPartitions).startsWith(0, 1, 0, 1);
+    }
+
+    @Test
     void pagesReturnEveryRecordOnceAndNoPartitionStarves() throws Exception {
         admin.createTopic("paged", 4, 1, Map.of("max.message.bytes", "2000"));
         List<String> values = IntStream.range(0, 500).mapToObj(i -> "{\"id\":" + i + "}").toList();
