@@ -181,12 +181,18 @@ class JournalFlusherTest {
         createJournal();
         Target target = new Target();
 
+        // The first appends can arrive before the thread sleeps.
+        for (int appends = 0; target.offeredRounds.get() == appends; appends++) {
+            assertThat(appends).isLessThan(50);
+            target.produce(64 << 10).awaitDurable();
+        }
+        int offeredBefore = target.offeredRounds.get();
+
         for (int i = 0; i < 50; i++) {
             target.produce(64 << 10).awaitDurable();
         }
 
-        // The first appends can arrive before the thread sleeps.
-        assertThat(target.offeredRounds).hasValueLessThan(50);
+        assertThat(target.offeredRounds).hasValue(offeredBefore);
         assertThat(target.log.pendingBytes()).isZero();
         int separateBefore = target.separate.get();
         target.produce(10).awaitDurable();
